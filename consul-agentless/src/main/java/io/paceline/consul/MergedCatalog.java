@@ -1,7 +1,5 @@
 package io.paceline.consul;
 
-import static java.util.stream.Collectors.toSet;
-
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.ForwardedLookups;
@@ -25,12 +23,11 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.mirror.MemberCopies;
 import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
-import io.paceline.consul.status.ClusterMember;
-import io.paceline.consul.status.ClusterMember.Status;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,8 +64,8 @@ import java.util.function.Predicate;
  *
  * <p>Any member can link another datacenter, so only the services of rules 1 and 3 fail over.
  *
- * <p>Consul's instances of a dead or left member are omitted while Consul has them as healthy:
- * gossip detects the failure first, and the peers may lack the right to report it.
+ * <p>Consul's copy of a member's instance is omitted while it is healthy there, but the member is
+ * gone or has withdrawn it: gossip knows first, and the write to Consul may be late or refused.
  *
  * <p>A node that Consul has comes from Consul, even if a member has the same name. A member that
  * has registered in Consul is found by both of its names, but listed only by that in Consul.
@@ -80,6 +77,8 @@ import java.util.function.Predicate;
 public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private static final Freshness OWNER_UNKNOWN =
       Freshness.unknown("the names of Consul's services are not known");
+  private static final Freshness NOT_WRITTEN =
+      Freshness.unknown("a member has an instance that has not reached Consul");
   private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
 
   private final Cluster peers;
@@ -113,7 +112,6 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final Map<String, ServiceView> unshared = new TreeMap<>(Names.ORDER);
   private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
   private Set<String> listed = Set.of();
-  private Set<String> gone = Set.of();
 
   private MergedCatalog(
       Cluster peers,
@@ -263,13 +261,17 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
+    CatalogSnapshot originals = showsGossip ? ours : peers.catalog().snapshot();
+    MemberCopies copies = new MemberCopies(originals, peers.members(), cluster);
     Set<String> now = new TreeSet<>(Names.ORDER);
-    ours.services().forEach(view -> now.add(view.service()));
+    originals.services().stream()
+        .map(ServiceView::service)
+        .filter(service -> showsGossip || copies.areExpected(service))
+        .forEach(now::add);
     theirs.services().forEach(view -> now.add(view.service()));
     listed.stream().filter(service -> !now.contains(service)).forEach(this::forget);
     listed = now;
-    gone = goneMembers();
-    now.forEach(service -> mergeService(service, ours.service(service), theirs.service(service)));
+    now.forEach(name -> mergeService(name, ours.service(name), theirs.service(name), copies));
     mergeNodes(ours, theirs);
     boolean namesRead = !showsGossip || names.isComplete() || nameList.hasResponse();
     Freshness sources =
@@ -288,28 +290,28 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     mergedVersions = ours.version() + theirs.version();
   }
 
-  /** A member that suspects its own network does not know which peers have failed. */
-  private Set<String> goneMembers() {
-    boolean trusted = peers.catalog().snapshot().freshness().isCurrent();
-    return peers.members().stream()
-        .filter(one -> one.status() == Status.LEFT || (trusted && one.status() == Status.FAILED))
-        .map(ClusterMember::name)
-        .collect(toSet());
-  }
-
-  private boolean isGone(ServiceEntry ofConsul) {
-    return Origin.ofConsul(ofConsul, cluster, inPool).member().filter(gone::contains).isPresent();
-  }
-
-  /** An instance that is critical in Consul stays, so that monitoring sees it. */
-  private ServiceView withoutGone(ServiceView theirs) {
-    if (gone.isEmpty()) {
-      return theirs;
-    }
+  /**
+   * Consul's view without outdated copies. A critical one stays, so that monitoring sees it.
+   *
+   * <p>A service that is left without a healthy instance, although a member has one, is unknown if
+   * Consul has a reason to be behind: after a start or an outage, or while it has outdated copies.
+   * At other times the difference is the usual round trip, or a write that ACLs refuse.
+   */
+  private ServiceView corrected(String service, ServiceView theirs, MemberCopies copies) {
+    Predicate<ServiceEntry> critical = entry -> entry.instance().health() == HealthStatus.CRITICAL;
     List<ServiceEntry> kept =
-        theirs.select(
-            entry -> entry.instance().health() == HealthStatus.CRITICAL || !isGone(entry));
-    return ServiceView.of(theirs.service(), kept, theirs.freshness());
+        theirs.isEmpty()
+            ? List.of()
+            : theirs.select(critical.or(copies.outdated(service).negate()));
+    boolean complete = kept.size() == theirs.entries().size();
+    boolean steady =
+        complete
+            && theirs.freshness().isCurrent()
+            && snapshot().service(service).freshness().isCurrent();
+    if (!steady && kept.stream().allMatch(critical) && copies.areExpected(service)) {
+      return ServiceView.of(service, kept, theirs.freshness().and(NOT_WRITTEN));
+    }
+    return complete ? theirs : ServiceView.of(theirs.service(), kept, theirs.freshness());
   }
 
   private void forget(String service) {
@@ -350,7 +352,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return inConsul != null && MemberNode.isRegisteredAs(member, inConsul);
   }
 
-  private void mergeService(String service, ServiceView ours, ServiceView theirs) {
+  private void mergeService(
+      String service, ServiceView ours, ServiceView theirs, MemberCopies copies) {
     if (showsGossip && !theirs.isEmpty()) {
       names.add(service); // sooner than the next list
     }
@@ -358,12 +361,13 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     Failover.Permission others = admitsOthers(service);
     if (shared.contains(service)) {
       List<ServiceEntry> both = new ArrayList<>(ours.entries());
-      both.addAll(added(theirs, ours));
+      both.addAll(added(theirs, ours, copies));
       builder.replace(service, both);
       builder.freshness(service, ofBoth);
     } else if (others == Failover.Permission.DENIED) {
-      follow(service, withoutGone(theirs));
-      builder.freshness(service, theirs.freshness());
+      ServiceView shown = corrected(service, theirs, copies);
+      follow(service, shown);
+      builder.freshness(service, shown.freshness());
     } else if (others == Failover.Permission.ALLOWED) {
       follow(service, ours);
       builder.freshness(service, ofBoth);
@@ -401,13 +405,15 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     }
   }
 
-  /** The instances of a shared service that only Consul has, except those of dead members. */
-  private List<ServiceEntry> added(ServiceView theirs, ServiceView ours) {
+  /** The instances of a shared service that only Consul has, except outdated copies. */
+  private static List<ServiceEntry> added(
+      ServiceView theirs, ServiceView ours, MemberCopies copies) {
+    Predicate<ServiceEntry> outdated = copies.outdated(ours.service());
     Set<String> known = new HashSet<>();
     ours.entries().forEach(entry -> known.add(Origin.ofGossip(entry).identity()));
     List<ServiceEntry> added = new ArrayList<>();
     for (ServiceEntry entry : theirs.entries()) {
-      if (!isGone(entry) && known.add(Origin.ofConsul(entry, cluster, inPool).identity())) {
+      if (!outdated.test(entry) && known.add(copies.originOf(entry).identity())) {
         added.add(entry);
       }
     }
@@ -462,7 +468,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       ServiceView inGossip = ours.service(name);
       ServiceView inConsul = theirs.service(name);
       return inGossip.isEmpty() && inConsul.isEmpty()
-          ? view.withFreshness(inGossip.freshness().and(inConsul.freshness()))
+          ? view.withFreshness(inGossip.freshness().and(inConsul.freshness()).and(view.freshness()))
           : view;
     }
 

@@ -14,12 +14,14 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.status.ClusterMember;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A gossip node that offers instances of services that Consul protects, and has the name of one of
@@ -36,6 +39,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class MergedCatalogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Map<String, String> REGISTERS = Map.of(ClusterMember.ACCESS_TAG, "dc1");
+  private static final ServiceInstance API =
+      ServiceInstance.builder("api").id("api-1").port(80).build();
 
   private ScriptedCatalog server;
   private ConsulServers servers;
@@ -214,13 +220,8 @@ final class MergedCatalogTest {
   void instance_of_a_member_that_is_gone_is_omitted_although_consul_has_it(
       boolean crashes, boolean withGossipServices) throws IOException {
     server.put("api", "paceline-peer", 80);
-    if (withGossipServices) {
-      merge(Set.of());
-    } else {
-      consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
-      merged = MergedCatalog.startWithoutGossipServices(GossipCluster.of(node), consul, "");
-    }
-    try (GossipNode peer = join("peer")) {
+    mergeNamesOfConsul(withGossipServices);
+    try (GossipNode peer = join("peer", Map.of())) {
       awaitPorts("api", 80);
       if (crashes) {
         peer.shutdown();
@@ -230,10 +231,58 @@ final class MergedCatalogTest {
     assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
   }
 
-  private GossipNode join(String name) throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void copy_that_its_owner_has_withdrawn_is_omitted_before_consul_knows(boolean withGossipServices)
+      throws IOException {
+    server.put("api", "paceline-peer", 80);
+    mergeNamesOfConsul(withGossipServices);
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      peer.catalog().register(API).join();
+      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      awaitPorts("api", 80);
+
+      peer.catalog().deregister(API.id()).join();
+
+      await().atMost(PATIENCE).until(() -> shown().service("api").isAbsent());
+      assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(
+      boolean withGossipServices) throws IOException {
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      peer.catalog().register(API).join();
+      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      mergeNamesOfConsul(withGossipServices);
+
+      assertThat(current(Objects.requireNonNull(consul), "api").isAbsent()).isTrue();
+      await()
+          .atMost(PATIENCE)
+          .until(() -> shown().service("api").freshness().reason().contains("not reached Consul"));
+
+      server.put("api", "paceline-peer", 80);
+      assertThat(current(Objects.requireNonNull(merged), "api").entries()).hasSize(1);
+    }
+  }
+
+  /** Consul has had the service {@code api}. */
+  private void mergeNamesOfConsul(boolean withGossipServices) {
+    if (withGossipServices) {
+      merge(Set.of("api"));
+    } else {
+      consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+      merged = MergedCatalog.startWithoutGossipServices(GossipCluster.of(node), consul, "");
+    }
+  }
+
+  private GossipNode join(String name, Map<String, String> tags) throws IOException {
     String seed = "127.0.0.1:" + node.address().getPort();
     GossipNode peer =
-        GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seed).build());
+        GossipNode.start(
+            GossipConfig.local(name).bind("127.0.0.1", 0).tags(tags).seeds(seed).build());
     await().atMost(PATIENCE).until(() -> node.member(name).isPresent());
     return peer;
   }

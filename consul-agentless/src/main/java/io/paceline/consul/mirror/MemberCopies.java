@@ -1,0 +1,90 @@
+package io.paceline.consul.mirror;
+
+import static java.util.function.Function.identity;
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.status.ClusterMember.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
+ * (ADR 109). A copy is behind for as long as its owner cannot write to Consul. Gossip only removes
+ * instances from an answer: Consul's ACLs decide which ones it may have.
+ */
+public final class MemberCopies {
+  private final CatalogSnapshot gossip;
+  private final Map<String, ClusterMember> members;
+  private final String cluster;
+
+  /**
+   * @param cluster identifies this cluster's records in Consul
+   */
+  public MemberCopies(CatalogSnapshot gossip, List<ClusterMember> members, String cluster) {
+    this.gossip = gossip;
+    this.members = members.stream().collect(toMap(ClusterMember::name, identity()));
+    this.cluster = cluster;
+  }
+
+  /** The origin of an entry of Consul's catalog. */
+  public Origin originOf(ServiceEntry copy) {
+    return Origin.ofConsul(copy, cluster, name -> isMember(name, Origin::isOfPool));
+  }
+
+  /** Accepts the entries of this service in Consul that gossip knows to take no calls. */
+  public Predicate<ServiceEntry> outdated(String service) {
+    ServiceView originals = gossip.service(service);
+    Set<String> serving =
+        originals.entries().stream()
+            .filter(MemberCopies::takesCalls)
+            .map(entry -> Origin.ofGossip(entry).identity())
+            .collect(toSet());
+    return copy -> {
+      Origin origin = originOf(copy);
+      String owner = origin.member().orElse("");
+      boolean known =
+          originals.freshness().isCurrent()
+              && gossip.node(owner).isPresent()
+              && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()));
+      return isMember(owner, this::isGone) || (known && !serving.contains(origin.identity()));
+    };
+  }
+
+  /** Whether a member has a healthy instance of this service, and registers it in Consul. */
+  public boolean areExpected(String service) {
+    return gossip.service(service).entries().stream()
+        .filter(MemberCopies::takesCalls)
+        .filter(entry -> !MirroredInstances.isMirrored(entry.instance()))
+        .anyMatch(entry -> isMember(entry.node().name(), MemberCopies::registers));
+  }
+
+  /** A member that suspects its own network does not know which peers have failed. */
+  private boolean isGone(ClusterMember member) {
+    return member.status() == Status.LEFT
+        || (member.status() == Status.FAILED && gossip.freshness().isCurrent());
+  }
+
+  private boolean isMember(String name, Predicate<ClusterMember> condition) {
+    ClusterMember member = members.get(name);
+    return member != null && condition.test(member);
+  }
+
+  private static boolean registers(ClusterMember member) {
+    return member.tags().containsKey(ClusterMember.ACCESS_TAG);
+  }
+
+  private static boolean takesCalls(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    return instance.health() != HealthStatus.CRITICAL && instance.drainingUntil().isEmpty();
+  }
+}
