@@ -417,10 +417,7 @@ public final class GossipNode implements AutoCloseable {
    */
   public CompletableFuture<List<Metric>> metrics() {
     return WanMetrics.after(
-        driver.read(
-            engine ->
-                NodeMetrics.of(engine.metrics(), driver, members(), engine.catalog().freshness())),
-        wan);
+        driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog)), wan);
   }
 
   /**

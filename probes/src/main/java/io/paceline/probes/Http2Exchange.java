@@ -11,6 +11,7 @@ import io.netty.handler.codec.http2.Http2GoAwayFrame;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.ReferenceCountUtil;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
@@ -39,6 +40,20 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
     return run.connect(target, tls, "h2", handlers()).thenCompose(this::send);
   }
 
+  /** Completes with the open channel after a passing response. A GOAWAY frame closes it. */
+  final CompletableFuture<Channel> keepAlive(
+      ProbeRun run, HostAndPort target, Probe.@Nullable Tls tls) {
+    return run.connect(target, tls, "h2", handlers())
+        .thenCompose(
+            channel ->
+                send(channel)
+                    .thenCompose(
+                        found ->
+                            found.status() == HealthStatus.PASSING
+                                ? CompletableFuture.completedFuture(channel)
+                                : CompletableFuture.failedFuture(new IOException(found.output()))));
+  }
+
   final ChannelHandler[] handlers() {
     Http2Settings settings =
         new Http2Settings().pushEnabled(false).maxHeaderListSize(ResponseLimit.BYTES_MAX);
@@ -61,7 +76,8 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) throws IOException {
     try {
-      if (message instanceof Http2ResetFrame || message instanceof Http2GoAwayFrame) {
+      if ((message instanceof Http2ResetFrame && !result.isDone())
+          || message instanceof Http2GoAwayFrame) {
         throw new IOException("the server rejected the request");
       }
       if (message instanceof Http2Frame frame && !result.isDone()) {
@@ -84,5 +100,6 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
         Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null
             ? cause
             : new IOException("not HTTP/2, or an invalid frame", cause));
+    context.close();
   }
 }

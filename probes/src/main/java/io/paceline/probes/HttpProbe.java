@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
@@ -14,10 +15,13 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AsciiString;
 import io.paceline.catalog.probe.HttpCheckRequest;
 import io.paceline.catalog.probe.Probe;
@@ -85,19 +89,39 @@ final class HttpProbe {
 
   private CompletableFuture<HttpResponse> send(HttpCheckRequest request) {
     HeadReader reader = new HeadReader();
-    return run.connect(
-            request.target(),
-            request.isHttps() ? probe.tls() : null,
-            "http/1.1",
-            new HttpRequestEncoder(),
-            new ResponseLimit("headers"),
-            decoder(),
-            reader)
+    return connect(request, reader)
         .thenCompose(
             channel -> {
               channel.writeAndFlush(message(request));
               return reader.head.thenCompose(head -> discardBody(channel).thenApply(ok -> head));
             });
+  }
+
+  /**
+   * Sends the request without {@code Connection: close}, and follows no redirect. Completes with
+   * the channel after a whole response that keeps it alive and is not an error.
+   */
+  CompletableFuture<Channel> keepAlive() {
+    KeepAliveReader reader = new KeepAliveReader(probe.request().method().equals("HEAD"));
+    return connect(probe.request(), reader)
+        .thenCompose(
+            channel -> {
+              FullHttpRequest message = message(probe.request());
+              message.headers().set("Connection", "keep-alive");
+              channel.writeAndFlush(message);
+              return reader.idle;
+            });
+  }
+
+  private CompletableFuture<Channel> connect(HttpCheckRequest request, ChannelHandler reader) {
+    return run.connect(
+        request.target(),
+        request.isHttps() ? probe.tls() : null,
+        "http/1.1",
+        new HttpRequestEncoder(),
+        new ResponseLimit("headers"),
+        decoder(),
+        reader);
   }
 
   // The request.
@@ -182,6 +206,40 @@ final class HttpProbe {
     Future<?> limit =
         channel.eventLoop().schedule(() -> channel.close(), millis, TimeUnit.MILLISECONDS);
     return ProbeRun.toFuture(channel.closeFuture()).thenRun(() -> limit.cancel(false));
+  }
+
+  /** Reads one response. Exceptions pass it, and end the run. */
+  private static final class KeepAliveReader extends SimpleChannelInboundHandler<HttpObject> {
+    final CompletableFuture<Channel> idle = new CompletableFuture<>();
+    private final boolean bodyless;
+    private boolean hasHead;
+
+    KeepAliveReader(boolean bodyless) {
+      this.bodyless = bodyless;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, HttpObject message)
+        throws IOException {
+      if (message.decoderResult().isFailure()) {
+        throw new IOException("invalid response");
+      }
+      if (message instanceof HttpResponse response && response.status().code() >= 200) {
+        int status = response.status().code();
+        if (!HttpUtil.isKeepAlive(response) || (status >= 400 && status != TOO_MANY_REQUESTS)) {
+          throw new IOException("the response is an error, or ends the connection");
+        }
+        hasHead = true;
+      }
+      if (hasHead && (bodyless || message instanceof LastHttpContent)) {
+        idle.complete(context.channel());
+      }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      idle.completeExceptionally(new IOException("closed before the end of the response"));
+    }
   }
 
   /** Reads the head of the final response. Interim responses (1xx) and bodies are dropped. */

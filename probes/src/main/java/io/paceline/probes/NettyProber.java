@@ -12,8 +12,12 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the probes of one registry on one event loop, which starts with the first probe. A probe
@@ -22,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class NettyProber implements Prober {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+  /** Each watch takes a file descriptor. Checks beyond the limit have only their interval. */
+  private static final int WATCHES_MAX = 1_024;
+
+  private static final Logger LOG = LoggerFactory.getLogger(NettyProber.class);
+
+  private final AtomicInteger watches = new AtomicInteger();
+  private final AtomicLong watchesRefused = new AtomicLong();
   private final OwnedThreads loopThread;
   private final TargetResolver resolver;
 
@@ -54,6 +65,32 @@ public final class NettyProber implements Prober {
     } catch (IllegalStateException e) { // closed, or no file descriptor is left for the selector
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  @Override
+  public synchronized CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
+    if (watches.get() >= WATCHES_MAX) {
+      if (watchesRefused.getAndIncrement() == 0) {
+        LOG.warn(
+            "{} checks watch a connection; further ones notice a crash only at their next run",
+            WATCHES_MAX);
+      }
+      return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
+    }
+    try {
+      CompletableFuture<WatchEnd> end =
+          new ConnectionWatch(probe, timeout, loop(), resolver).start();
+      watches.incrementAndGet();
+      end.whenComplete((how, cancelled) -> watches.decrementAndGet());
+      return end;
+    } catch (IllegalStateException e) { // closed
+      return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
+    }
+  }
+
+  /** How often a watch was not started because of the limit. */
+  public long watchesRefused() {
+    return watchesRefused.get();
   }
 
   @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 7)

@@ -16,6 +16,25 @@ public interface Prober extends AutoCloseable {
    */
   CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
 
+  /**
+   * Holds an idle connection to the probe's target, to notice when its process ends (ADR 99). If
+   * the server only closes it, another one is opened.
+   *
+   * @param timeout for opening a connection
+   * @return never fails; cancelling it closes the connection
+   */
+  default CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
+    return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
+  }
+
+  /** Why a {@link #watch} has ended. */
+  enum WatchEnd {
+    /** The connection was closed, and the server did not accept another one. */
+    LOST,
+    /** The server does not keep idle connections, or serves no other client meanwhile. */
+    UNSUITABLE
+  }
+
   /** Ends the prober's threads, if it has any. Idempotent. */
   @Override
   default void close() {}

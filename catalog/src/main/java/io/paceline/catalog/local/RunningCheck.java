@@ -12,6 +12,8 @@ import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -57,6 +59,9 @@ final class RunningCheck {
 
   private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365); // fits in nanoseconds
 
+  /** After a lost connection, runs are at least this far apart until the check passes again. */
+  private static final long RECOVERY_DELAY_MIN_NANOS = MILLISECONDS.toNanos(100);
+
   private final HealthCheck check;
   private final CheckSource source;
   private final CheckTimer timer;
@@ -64,6 +69,7 @@ final class RunningCheck {
   private final Prober prober;
   private final Listener listener;
   private final CheckState state;
+  private final Optional<TargetWatch> watch;
 
   private Pending nextRun = NOTHING;
   private Pending timeout = NOTHING;
@@ -82,6 +88,12 @@ final class RunningCheck {
 
   /** Null until an initially failing check has an output, which peers need immediately. */
   private @Nullable HealthStatus announced;
+
+  /** When the watched connection was lost; empty once the check is no longer critical. */
+  private OptionalLong lostAtNanos = OptionalLong.empty();
+
+  /** The connection was lost during a run, whose response may be older than that. */
+  private boolean runDue;
 
   private boolean stopped;
 
@@ -102,6 +114,10 @@ final class RunningCheck {
     this.prober = prober;
     this.listener = listener;
     this.state = new CheckState(check, last);
+    this.watch =
+        check.watchConnection() && source instanceof Probe probe
+            ? Optional.of(new TargetWatch(probe, check.timeout(), prober, timer, this::onLost))
+            : Optional.empty();
     boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
     this.announced = unexplained ? null : last.status();
   }
@@ -149,6 +165,7 @@ final class RunningCheck {
     nextRun.cancel();
     expiry.cancel();
     reaper.cancel();
+    watch.ifPresent(TargetWatch::release);
     abandon();
   }
 
@@ -234,7 +251,7 @@ final class RunningCheck {
   // Probes and callbacks.
 
   private void run() {
-    nextRun = timer.schedule(jittered(), this::run); // first, so that no failure ends the check
+    nextRun = timer.schedule(delayNanos(), this::run); // first, so that no failure ends the check
     if (busy) {
       if (awaited == null) { // else it is still within a timeout that exceeds the interval
         onResult(CheckResult.critical("the previous run has not ended yet"));
@@ -246,6 +263,33 @@ final class RunningCheck {
     } else {
       startCallback();
     }
+  }
+
+  /** The target's process has probably ended. */
+  private void onLost() {
+    lostAtNanos = OptionalLong.of(timer.nanoTime());
+    if (busy) {
+      runDue = true;
+    } else {
+      runIn(0);
+    }
+  }
+
+  private void runIn(long nanos) {
+    nextRun.cancel();
+    nextRun = timer.schedule(nanos, this::run);
+  }
+
+  /**
+   * A process that has ended is probably restarting. It must not stay out for a whole interval, in
+   * which a deployment stops the next one. Waiting adds an eighth to its downtime at most.
+   */
+  private long delayNanos() {
+    if (lostAtNanos.isEmpty()) {
+      return jittered();
+    }
+    long down = timer.nanoTime() - lostAtNanos.getAsLong();
+    return Math.min(jittered(), Math.max(RECOVERY_DELAY_MIN_NANOS, down / 8));
   }
 
   private long jittered() {
@@ -299,7 +343,16 @@ final class RunningCheck {
     if (isAwaited(run)) {
       awaited = null;
       timeout.cancel();
+      boolean unreachable =
+          run instanceof CompletableFuture<?> probe && probe.isCompletedExceptionally();
+      if (unreachable && lostAtNanos.isPresent()) {
+        set(resultOf(run)); // thresholds tolerate a bad moment, but this process is gone
+      }
       onResult(resultOf(run));
+    }
+    if (runDue && !stopped) {
+      runDue = false;
+      runIn(0);
     }
   }
 
@@ -331,6 +384,14 @@ final class RunningCheck {
         changed(before);
       }
       renew();
+      watch.ifPresent(
+          result.status() == HealthStatus.CRITICAL
+              ? TargetWatch::release
+              : TargetWatch::onResponded);
+      if (lostAtNanos.isPresent() && !runDue && state.status() != HealthStatus.CRITICAL) {
+        lostAtNanos = OptionalLong.empty();
+        runIn(jittered());
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -124,6 +125,7 @@ public abstract class HealthCheck {
         .interval(INTERVAL)
         .timeout(TIMEOUT)
         .jitterPercent(10)
+        .watchConnection(List.of("http", "grpc", "h2ping").contains(type))
         .successesBeforePassing(1)
         .failuresBeforeWarning(THRESHOLD_MAX)
         .failuresBeforeCritical(1)
@@ -157,6 +159,9 @@ public abstract class HealthCheck {
   /** See {@link Builder#jitterPercent}. */
   public abstract int jitterPercent();
 
+  /** See {@link Builder#watchConnection}. */
+  public abstract boolean watchConnection();
+
   /** See {@link Builder#successesBeforePassing}. */
   public abstract int successesBeforePassing();
 
@@ -183,6 +188,7 @@ public abstract class HealthCheck {
     all.put("interval", interval().toString());
     all.put("timeout", timeout().toString());
     all.put("jitter", Integer.toString(jitterPercent()));
+    all.put("watch-connection", Boolean.toString(watchConnection()));
     all.put("successes", Integer.toString(successesBeforePassing()));
     all.put("failures", Integer.toString(failuresBeforeCritical()));
     all.put("failures-before-warning", Integer.toString(failuresBeforeWarning()));
@@ -210,6 +216,9 @@ public abstract class HealthCheck {
               .failuresBeforeCritical(number(definition, "failures"))
               .failuresBeforeWarning(number(definition, "failures-before-warning"))
               .initially(HealthStatus.parse(text(definition, "initially")));
+      if (definition.containsKey("watch-connection")) {
+        check.watchConnection(Boolean.parseBoolean(text(definition, "watch-connection")));
+      }
       if (definition.containsKey("deregister-after")) {
         check.deregisterAfter(Duration.parse(text(definition, "deregister-after")));
       }
@@ -303,6 +312,15 @@ public abstract class HealthCheck {
      */
     public abstract Builder jitterPercent(int value);
 
+    /**
+     * Whether to hold an idle connection to the target while the check passes. If it is closed and
+     * the target no longer responds, the check is critical at once, regardless of the interval and
+     * of {@link #failuresBeforeCritical}. On by default for HTTP, gRPC and H2PING; an HTTP server
+     * is watched only if it keeps connections alive and serves a second one meanwhile. Turn it on
+     * for a TCP check only if an idle client does not block the server.
+     */
+    public abstract Builder watchConnection(boolean value);
+
     /** The number of consecutive better results needed to improve the status; 1 by default. */
     public abstract Builder successesBeforePassing(int value);
 
@@ -334,6 +352,11 @@ public abstract class HealthCheck {
       requireTime("check interval", check.interval(), check.isTtl() ? TIME_MIN : INTERVAL_MIN);
       requireTime("check timeout", check.timeout(), TIME_MIN);
       check.deregisterAfter().ifPresent(after -> requireTime("deregister after", after, TIME_MIN));
+      if (check.watchConnection()
+          && (!(check.source() instanceof Probe) || check.source() instanceof Probe.Udp)) {
+        throw new IllegalArgumentException(
+            check.type() + " check \"" + check.id() + "\" has no connection to watch");
+      }
       int jitter = check.jitterPercent();
       Arguments.require(jitter >= 0 && jitter <= 50, "check jitter", jitter, "be 0 to 50 percent");
       requireThreshold(check.successesBeforePassing());

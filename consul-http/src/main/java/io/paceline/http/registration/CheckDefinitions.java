@@ -79,6 +79,7 @@ public final class CheckDefinitions {
     if (!json.deregisterCriticalServiceAfter().isZero()) {
       check.deregisterAfter(atLeast(REAP_MIN, json.deregisterCriticalServiceAfter()));
     }
+    Optional.ofNullable(json.watchConnection()).ifPresent(check::watchConnection);
     if (json.failuresBeforeWarning() > 0) {
       check.failuresBeforeWarning(json.failuresBeforeWarning());
     }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a check that the agent is to run (Consul: {@code CheckType}). Script and Docker
- * checks are rejected on purpose: access to the API must not allow a client to run programs.
+ * checks are rejected on purpose: access to the API must not allow a client to run programs. {@code
+ * WatchConnection} is Paceline's own.
  */
 @Unsupported(
     feature = Feature.SCRIPT,
@@ -50,7 +51,8 @@ public record CheckTypeJson(
     @SerializedName("H2PING") String h2ping,
     @SerializedName("H2PingUseTLS") @Nullable Boolean h2pingUseTls,
     @SerializedName("TLSServerName") String tlsServerName,
-    @SerializedName("TLSSkipVerify") boolean tlsSkipVerify) {
+    @SerializedName("TLSSkipVerify") boolean tlsSkipVerify,
+    @Nullable Boolean watchConnection) {
 
   /** The timeout of a check that sets none, as in Consul. */
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);

@@ -49,6 +49,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
   private final AckTracker acks;
+  private final NettyProber prober;
   private final LocalRegistry registry;
   private final EstimatedRoundTrips roundTrips;
 
@@ -73,8 +74,8 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     this.store = store;
     this.validator = validator;
     this.acks = events.trackAcks(driver);
-    this.registry =
-        LocalRegistry.of(nodeName, new Owner(), new NettyProber(nodeName, checkTargets));
+    this.prober = new NettyProber(nodeName, checkTargets);
+    this.registry = LocalRegistry.of(nodeName, new Owner(), prober);
     this.roundTrips =
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
   }
@@ -211,6 +212,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   @Override
   public CompletableFuture<Acknowledgements> acknowledged() {
     return registry.acknowledged();
+  }
+
+  /** How often a check could not watch its connection because too many do. */
+  long checkWatchesRefused() {
+    return prober.watchesRefused();
   }
 
   /** Restores the stored services; readers see them when the future completes. */

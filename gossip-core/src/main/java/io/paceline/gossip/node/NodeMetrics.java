@@ -28,11 +28,13 @@ public final class NodeMetrics {
   private final List<Metric> metrics = new ArrayList<>();
 
   public static List<Metric> of(
-      EngineMetrics engine, NettyDriver driver, List<Member> members, Freshness catalog) {
+      EngineMetrics engine, NettyDriver driver, List<Member> members, NodeCatalog catalog) {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
-    gathered.addFreshness(catalog);
+    gathered.addFreshness(catalog.snapshot().freshness());
+    gathered.add(
+        "paceline.checks.watches.refused", Map.of(), COUNTER, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
     driver.faults().forEach((kind, count) -> gathered.count("faults", "kind", kind, count));
