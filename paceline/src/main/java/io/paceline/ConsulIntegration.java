@@ -1,6 +1,7 @@
 package io.paceline;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.Cluster;
@@ -48,7 +49,7 @@ public final class ConsulIntegration {
 
   private volatile Optional<AgentlessRegistration> registration = Optional.empty();
   private volatile Optional<DeadPeerReaper> reaper = Optional.empty();
-  private Optional<CatalogMirror> mirror = Optional.empty(); // guarded by this
+  private volatile Optional<CatalogMirror> mirror = Optional.empty();
   private volatile boolean ended;
 
   /**
@@ -154,6 +155,14 @@ public final class ConsulIntegration {
         : CatalogMirror.start(members, own, catalog.get(), carried);
   }
 
+  /** Waits until the servers have the local services, if this member writes them. */
+  CompletableFuture<Acknowledgements> acknowledged() {
+    return mirror
+        .filter(running -> !ended)
+        .map(CatalogMirror::acknowledged)
+        .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
+  }
+
   /** Takes this member's node out of Consul, once; blocks for at most 5 s. */
   synchronized void leave() {
     if (ended) {
@@ -161,6 +170,10 @@ public final class ConsulIntegration {
     }
     ended = true;
     mirror.ifPresent(CatalogMirror::close); // it would otherwise write to the removed node
+    if (registration.isPresent()) {
+      // Peers must not wait for slow servers. The gossip node's leave awaits this drain.
+      CompletableFuture<Acknowledgements> unused = members.registry().drainAll();
+    }
     if (registration.isPresent() && registration.get().leave(Duration.ZERO)) {
       log.info("left Consul's catalog");
     }

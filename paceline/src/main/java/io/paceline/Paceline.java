@@ -24,6 +24,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.validation.Arguments;
+import io.paceline.wiring.AcknowledgingRegistry;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceCatalog;
 import io.paceline.wiring.Parts;
@@ -71,6 +72,7 @@ public final class Paceline implements AutoCloseable {
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
   private final ServiceCatalog catalog;
+  private final ServiceRegistry registry;
   private final Optional<DnsServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
   private final Optional<Thread> shutdownHook;
@@ -95,6 +97,11 @@ public final class Paceline implements AutoCloseable {
       consul =
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
       catalog = shownCatalog();
+      registry =
+          consul
+              .<ServiceRegistry>map(
+                  side -> new AcknowledgingRegistry(cluster.registry(), side::acknowledged))
+              .orElse(cluster.registry());
       dns =
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException e) {
@@ -246,7 +253,7 @@ public final class Paceline implements AutoCloseable {
 
   /** The local services and their checks. Gossip, DNS and Consul all follow it. */
   public ServiceRegistry registry() {
-    return cluster.registry();
+    return registry;
   }
 
   /** The name of this member; see {@link Builder#name}. */
@@ -285,8 +292,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Leaves Consul, so that its clients stop sending requests at once, and then the cluster. The
-   * catalog and DNS still answer afterwards.
+   * {@linkplain ServiceRegistry#drainAll Drains} the local services and leaves Consul, so that
+   * callers stop sending requests, and then leaves the cluster. The catalog and DNS still answer
+   * afterwards.
    *
    * @return completes as {@link GossipNode#leave} does, up to 5 s later if Consul is slow
    */
@@ -298,8 +306,8 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Leaves Consul and the cluster, and stops everything. It blocks for at most 5 s for Consul, and
-   * then as {@link GossipNode#close} does. Idempotent.
+   * Drains and leaves as {@link #leave} does, and stops everything. Stop your servers afterwards.
+   * It blocks for at most 5 s for Consul, and then as {@link GossipNode#close} does. Idempotent.
    */
   @Override
   public void close() {

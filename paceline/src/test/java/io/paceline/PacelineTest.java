@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -157,6 +160,26 @@ class PacelineTest {
   }
 
   @Test
+  void a_drain_waits_for_the_listeners_of_a_peers_catalog() throws IOException {
+    try (Paceline a = member(gossip("a").leaveTimeout(Duration.ZERO)).start();
+        Paceline b = member(gossip("b").leaveTimeout(Duration.ZERO).seeds(address(a))).start()) {
+      a.register("web", 8080);
+      eventually(() -> !b.catalog().lookup("web").isEmpty());
+      AtomicBoolean known = new AtomicBoolean();
+      b.catalog()
+          .watchAll(
+              now ->
+                  known.set(
+                      now.service("web").entries().get(0).instance().drainingUntil().isPresent()),
+              CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
+
+      a.registry().drainAll().join();
+
+      assertThat(known).isTrue();
+    }
+  }
+
+  @Test
   @Interop
   void services_pass_between_dns_and_consul_until_it_is_closed() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev()) {
@@ -164,6 +187,11 @@ class PacelineTest {
       try (Paceline a = member(gossip("a")).consul(consul.http()).start()) {
         a.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
         eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-a"));
+        assertThat(a.registry().drain("web", PATIENCE).join().isComplete()).isTrue();
+        assertThat(consul.get("/v1/health/service/web?passing")).isEqualToIgnoringWhitespace("[]");
+        a.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
+        assertThat(a.registry().acknowledged().join().received()).isEqualTo(1);
+        assertThat(consul.get("/v1/health/service/web?passing")).contains("paceline-a");
         eventually(() -> srv(a, "legacy").toString().contains(":70"));
         assertThat(a.consul().orElseThrow().nodeRegistered()).succeedsWithin(PATIENCE);
       }

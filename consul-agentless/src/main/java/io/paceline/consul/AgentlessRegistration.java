@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
@@ -171,6 +172,15 @@ public final class AgentlessRegistration implements AutoCloseable {
       await(new Waiter(id, Optional.empty(), done));
       return done.thenApply(ignored -> was);
     }
+  }
+
+  /** Completes when no registration or deregistration is pending; fails if one of them fails. */
+  synchronized CompletableFuture<Void> written() {
+    return waiters.isEmpty()
+        ? Futures.DONE
+        : CompletableFuture.allOf(
+                waiters.stream().map(Waiter::done).toArray(CompletableFuture<?>[]::new))
+            .thenCompose(settled -> written()); // a superseded one says nothing of its successor
   }
 
   private synchronized void await(Waiter waiter) {

@@ -4,11 +4,13 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.mirror.MirrorPlan;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -136,6 +139,19 @@ public final class CatalogMirror implements AutoCloseable {
             update.call(this::reconcile);
           }
         });
+  }
+
+  /**
+   * Waits until Consul's servers have what the local registry had published before the call, for
+   * {@link Acknowledgements#TIME_LIMIT} at most. Never fails.
+   */
+  public CompletableFuture<Acknowledgements> acknowledged() {
+    Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
+    return caughtUp()
+        .thenCompose(carried -> registration.written())
+        .handle((ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing)
+        .completeOnTimeout(missing, Acknowledgements.TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApplyAsync(outcome -> outcome, SharedThreads.EXECUTOR);
   }
 
   private void reconcile() {

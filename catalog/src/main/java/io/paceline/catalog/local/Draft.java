@@ -6,6 +6,8 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.validation.Arguments;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,7 +96,8 @@ final class Draft implements RegistryDraft {
             old.map(LocalService::instance).orElse(described),
             old.map(LocalService::checks).orElse(List.of()),
             Optional.empty(),
-            false);
+            false,
+            old.filter(service -> service.isRestartingAs(instance)).isPresent());
     put(base.with(described, checks));
   }
 
@@ -134,7 +137,22 @@ final class Draft implements RegistryDraft {
     if (!old.isNode()) {
       validator.accept(changedInstance);
     }
-    put(old.with(changedInstance, old.checks()));
+    put(
+        old.with(changedInstance, old.checks())
+            .withRestarting(old.isRestartingAs(changedInstance)));
+  }
+
+  @Override
+  public void drainUntilRestart(String id, Duration time) {
+    Arguments.require(!id.equals(RegisteredService.NODE), "service id", id, "not be empty");
+    Instant until =
+        Instant.ofEpochMilli(epochMillis.getAsLong())
+            .plus(Arguments.notNegative("drain time", time));
+    LocalService old = require(id);
+    if (old.restarting() || old.instance().drainingUntil().isEmpty()) { // another drain must last
+      update(id, instance -> instance.toBuilder().drainingUntil(until).build());
+      put(require(id).withRestarting(true));
+    }
   }
 
   @Override

@@ -138,7 +138,7 @@ final class HealthChecks {
               : RunningCheck.initialTimes(check, epochMillis));
     }
     return new StoredService(
-        service.key(), service.instance(), service.checks(), times, service.token());
+        service.key(), service.storedInstance(), service.checks(), times, service.token());
   }
 
   /** Ends all checks of a service. */

@@ -91,6 +91,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private final LongSupplier epochMillis;
   private final HealthChecks running;
   private final AliasChecks aliases;
+  private final RestartDrains restartDrains;
   private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
 
   /** Calls that {@link #close} has to fail: the timer drops its queue. */
@@ -161,6 +162,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     this.prober = prober;
     this.epochMillis = epochMillis;
     this.aliases = new AliasChecks(nodeName, owner::catalog, () -> state, timer);
+    this.restartDrains = new RestartDrains(this, timer, epochMillis);
     this.running = new HealthChecks(new Results(), aliases, timer, random, prober);
   }
 
@@ -374,6 +376,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       changes.forEach(
           (id, service) ->
               service.ifPresentOrElse(s -> running.run(s, Map.of()), () -> running.stop(id)));
+      changes.forEach(restartDrains::onChange);
     }
   }
 
@@ -460,6 +463,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       state = state.withResult(id, result);
       if (urgent) {
         RegistryLog.onStatus(id, result);
+        restartDrains.onChange(id, Optional.ofNullable(state.services().get(id)));
         publishResults(id);
       } else {
         deferredOutputs.computeIfAbsent(

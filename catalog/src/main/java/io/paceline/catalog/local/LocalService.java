@@ -18,13 +18,15 @@ import java.util.Set;
  * A registered service, and the changes that can be made to it.
  *
  * @param restored whether it was loaded from the data directory and not registered again since
+ * @param restarting whether its drain is one of {@link Draft#drainUntilRestart}
  */
 record LocalService(
     String key,
     ServiceInstance instance,
     List<HealthCheck> checks,
     Optional<ServiceToken> token,
-    boolean restored)
+    boolean restored,
+    boolean restarting)
     implements RegisteredService {
   private static final String MAINTENANCE = "maintenance";
   private static final int DEFINITION_CHARS_MAX = 8_192;
@@ -34,13 +36,14 @@ record LocalService(
   }
 
   static LocalService restored(StoredService stored) {
-    return new LocalService(stored.key(), stored.instance(), stored.checks(), stored.token(), true);
+    return new LocalService(
+        stored.key(), stored.instance(), stored.checks(), stored.token(), true, false);
   }
 
   /** A node without checks. */
   static LocalService node() {
     return new LocalService(
-        NODE, ServiceInstance.builder("node").build(), List.of(), Optional.empty(), false);
+        NODE, ServiceInstance.builder("node").build(), List.of(), Optional.empty(), false, false);
   }
 
   boolean isNode() {
@@ -48,7 +51,21 @@ record LocalService(
   }
 
   LocalService withToken(ServiceToken value) {
-    return new LocalService(key, instance, checks, Optional.of(value), restored);
+    return new LocalService(key, instance, checks, Optional.of(value), restored, restarting);
+  }
+
+  LocalService withRestarting(boolean value) {
+    return new LocalService(key, instance, checks, token, restored, value);
+  }
+
+  /** Whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
+  boolean isRestartingAs(ServiceInstance described) {
+    return restarting && described.drainingUntil().equals(instance.drainingUntil());
+  }
+
+  /** The instance without what must not outlast this process. */
+  ServiceInstance storedInstance() {
+    return restarting ? instance.toBuilder().notDraining().build() : instance;
   }
 
   // Checks that run here.
@@ -74,7 +91,7 @@ record LocalService(
     }
     wanted.forEach(check -> results.add(result(check)));
     return new LocalService(
-        key, described.toBuilder().checks(results).build(), wanted, token, restored);
+        key, described.toBuilder().checks(results).build(), wanted, token, restored, restarting);
   }
 
   /** Verifies the number, the ids and the sizes of the checks. */
@@ -121,12 +138,12 @@ record LocalService(
         current = current.toBuilder().putCheck(latest.result(check)).build();
       }
     }
-    return new LocalService(key, current, checks, token, restored);
+    return new LocalService(key, current, checks, token, restored, restarting);
   }
 
   LocalService withResult(CheckReport result) {
     return new LocalService(
-        key, instance.toBuilder().putCheck(result).build(), checks, token, restored);
+        key, instance.toBuilder().putCheck(result).build(), checks, token, restored, restarting);
   }
 
   // Maintenance.
@@ -151,6 +168,6 @@ record LocalService(
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
     return new LocalService(
-        key, instance.toBuilder().checks(kept).build(), checks, token, restored);
+        key, instance.toBuilder().checks(kept).build(), checks, token, restored, restarting);
   }
 }

@@ -33,6 +33,10 @@ final class RegistryLog {
       ServiceInstance instance = now.get().instance();
       onlyIn(instance, old).forEach(check -> onCheck(key, check, "began", "registered"));
       onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));
+      boolean drains = instance.drainingUntil().isPresent();
+      if (drains != old.drainingUntil().isPresent()) {
+        LOG.info("{} the drain of {}", drains ? "began" : "ended", subject(key));
+      }
     }
   }
 

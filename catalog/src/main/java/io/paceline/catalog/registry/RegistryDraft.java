@@ -1,6 +1,7 @@
 package io.paceline.catalog.registry;
 
 import io.paceline.catalog.ServiceInstance;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,13 @@ public interface RegistryDraft {
 
   /** See {@link ServiceRegistry#update}. */
   void update(String id, UnaryOperator<ServiceInstance> change);
+
+  /**
+   * Drains a service whose process is about to stop, and that may not register itself when it
+   * starts again. Unlike {@link ServiceRegistry#drain}, this ends by itself: when the service
+   * recovers from being critical, or after the time. It is not stored.
+   */
+  void drainUntilRestart(String id, Duration time);
 
   /** See {@link ServiceRegistry#deregister}. */
   boolean deregister(String id);

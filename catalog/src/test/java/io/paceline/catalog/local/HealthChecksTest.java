@@ -91,7 +91,7 @@ class HealthChecksTest {
 
   private static LocalService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).build();
-    return new LocalService(id, instance, List.of(), Optional.empty(), false)
+    return new LocalService(id, instance, List.of(), Optional.empty(), false, false)
         .with(instance, List.of(wanted));
   }
 

@@ -10,6 +10,8 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.Prober.WatchEnd;
+import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
@@ -17,7 +19,10 @@ import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +45,7 @@ class LocalRegistryTest {
 
   private CompletableFuture<CheckResult> probed =
       CompletableFuture.failedFuture(new IOException("refused"));
+  private final Deque<CompletableFuture<WatchEnd>> watches = new ArrayDeque<>();
   private FakeRegistryOwner owner = new FakeRegistryOwner();
   private LocalRegistry registry = start();
 
@@ -48,7 +54,18 @@ class LocalRegistryTest {
     return new LocalRegistry(
         "a",
         owner,
-        (probe, timeout) -> probed,
+        new Prober() {
+          @Override
+          public CompletableFuture<CheckResult> run(Probe probe, Duration timeout) {
+            return probed;
+          }
+
+          @Override
+          public CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
+            watches.addLast(new CompletableFuture<>());
+            return watches.getLast();
+          }
+        },
         timer,
         new Random(1),
         () -> wallMillis + (timer.nanoTime() - started) / 1_000_000);
@@ -102,6 +119,138 @@ class LocalRegistryTest {
               change.accept(draft);
               return true;
             }));
+  }
+
+  // Watched connections.
+
+  private void registerPassing(HealthCheck.Builder check) {
+    probed = CompletableFuture.completedFuture(CheckResult.PASSING);
+    register("web", check.build());
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  private static HealthCheck.Builder http() {
+    return HealthCheck.http("http://127.0.0.1/");
+  }
+
+  private void loseConnection(CompletableFuture<CheckResult> nextResult) {
+    probed = nextResult;
+    watches.getLast().complete(WatchEnd.LOST);
+    timer.pass(Duration.ZERO);
+  }
+
+  private void crash() {
+    loseConnection(CompletableFuture.failedFuture(new IOException("refused")));
+  }
+
+  private void recover() {
+    probed = CompletableFuture.completedFuture(CheckResult.PASSING);
+    timer.pass(Duration.ofMillis(200));
+  }
+
+  @Test
+  void a_crash_is_critical_at_once_despite_the_threshold_and_the_restart_passes_soon() {
+    registerPassing(http().failuresBeforeCritical(3));
+
+    crash();
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+
+    timer.pass(Duration.ofSeconds(1));
+    recover();
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    assertThat(watches).hasSize(2);
+  }
+
+  @Test
+  void the_threshold_applies_if_the_target_responds_after_a_lost_connection() {
+    registerPassing(http().failuresBeforeCritical(3));
+
+    loseConnection(CompletableFuture.completedFuture(CheckResult.critical("503")));
+    timer.pass(Duration.ofSeconds(1));
+
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_response_that_was_under_way_does_not_hide_a_crash() {
+    registerPassing(http().timeout(TTL));
+    CompletableFuture<CheckResult> underWay = new CompletableFuture<>();
+    probed = underWay;
+    timer.pass(INTERVAL.plusSeconds(1));
+
+    crash();
+    underWay.complete(CheckResult.PASSING);
+    timer.pass(Duration.ZERO);
+
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void an_unsuitable_server_is_tried_less_and_less_often() {
+    registerPassing(http());
+    for (int run = 0; run < 60; run++) {
+      watches.getLast().complete(WatchEnd.UNSUITABLE);
+      timer.pass(INTERVAL);
+    }
+    assertThat(watches).hasSize(4); // at runs 1, 2, 6 and 22
+  }
+
+  @Test
+  void a_tcp_check_watches_only_on_request_and_until_it_is_removed() {
+    registerPassing(HealthCheck.tcp("127.0.0.1", 80));
+    assertThat(watches).isEmpty();
+
+    registerPassing(HealthCheck.tcp("127.0.0.1", 80).watchConnection(true));
+    done(registry.deregister("web"));
+
+    assertThat(watches).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
+  // Drains until a restart.
+
+  private void drainUntilRestart() {
+    changeNode(draft -> draft.drainUntilRestart("web", TTL));
+    assertThat(shown("web").drainingUntil()).isPresent();
+  }
+
+  @Test
+  void a_drain_for_a_restart_ends_when_the_service_recovers() {
+    registerPassing(http());
+    drainUntilRestart();
+    timer.pass(INTERVAL.multipliedBy(2));
+    crash();
+    assertThat(shown("web").drainingUntil()).isPresent();
+
+    recover();
+
+    assertThat(shown("web").drainingUntil()).isEmpty();
+  }
+
+  @Test
+  void a_drain_for_a_restart_ends_after_its_time_and_is_not_stored() {
+    register("web");
+    drainUntilRestart();
+    done(registry.register(shown("web").toBuilder().tags("v2").build())); // keeps the drain
+    timer.pass(TTL);
+    assertThat(shown("web").drainingUntil()).isEmpty();
+
+    drainUntilRestart();
+    restart();
+    assertThat(shown("web").drainingUntil()).isEmpty();
+  }
+
+  @Test
+  void a_restart_does_not_end_another_drain() {
+    registerPassing(http());
+    done(registry.update("web", web -> web.toBuilder().drainingUntil(Instant.EPOCH).build()));
+    drainUntilRestart();
+
+    crash();
+    recover();
+    timer.pass(TTL);
+
+    assertThat(shown("web").drainingUntil()).contains(Instant.EPOCH);
   }
 
   // Health.

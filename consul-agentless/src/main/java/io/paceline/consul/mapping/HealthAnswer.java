@@ -6,6 +6,7 @@ import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.HealthEntryJson;
@@ -64,6 +65,8 @@ public final class HealthAnswer {
     NodeEntry node = json.node().toEntry();
     List<CheckReport> checks = json.checks().stream().map(CheckJson::toReport).toList();
     return ServiceEntry.of(
-        ServiceMeta.toInstance(json.service()).node(node.name()).checks(checks).build(), node);
+        DrainCheck.removedFrom(
+            ServiceMeta.toInstance(json.service()).node(node.name()).checks(checks).build()),
+        node);
   }
 }

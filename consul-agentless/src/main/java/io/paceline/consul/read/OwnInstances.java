@@ -5,6 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.register.NodeEntries;
 import io.paceline.consul.register.OwnNode;
@@ -47,7 +48,9 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
     node.nodeChecks(wanted).forEach(check -> checks.add(check.toReport()));
     node.checks(local).forEach(check -> checks.add(check.toReport()));
     return Optional.of(
-        ServiceEntry.of(describe(local, copy).checks(checks).build(), update(copy.node())));
+        ServiceEntry.of(
+            DrainCheck.removedFrom(describe(local, copy).checks(checks).build()),
+            update(copy.node())));
   }
 
   /** In Consul the liveness is critical before the session exists, and after a false failure. */

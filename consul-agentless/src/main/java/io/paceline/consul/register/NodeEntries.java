@@ -2,6 +2,7 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.mapping.NodeIdentity;
@@ -29,7 +30,8 @@ public record NodeEntries(
     Map<String, ServiceInstance> services, Map<String, CheckReport> nodeChecks) {
   static final NodeEntries EMPTY = new NodeEntries(Map.of(), Map.of());
 
-  static NodeEntries of(Collection<ServiceInstance> instances, String livenessId) {
+  static NodeEntries of(Collection<ServiceInstance> registered, String livenessId) {
+    List<ServiceInstance> instances = registered.stream().map(DrainCheck::addedTo).toList();
     // A check of the node would also apply to mirrored instances, which run on other hosts.
     boolean hostsOthers = instances.stream().anyMatch(MirroredInstances::isMirrored);
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();

@@ -7,6 +7,7 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.consul.json.AgentServiceJson;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
@@ -62,7 +63,7 @@ public final class AgentServiceApi {
       if (instance.checks().stream().anyMatch(CheckReport::isMaintenance)) {
         return MAINTENANCE;
       }
-      return switch (instance.health()) {
+      return switch (DrainCheck.addedTo(instance).health()) {
         case PASSING -> PASSING;
         case WARNING -> WARNING;
         case CRITICAL -> CRITICAL;

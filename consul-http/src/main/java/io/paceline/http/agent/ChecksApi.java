@@ -146,7 +146,7 @@ final class ChecksApi {
             });
   }
 
-  private static boolean enable(HttpCall call) {
+  static boolean enable(HttpCall call) {
     return switch (call.parameter("enable").orElse("")) {
       case "" -> throw new HttpProblem(400, "Missing value for enable");
       case "1", "t", "T", "true", "TRUE", "True" -> true;

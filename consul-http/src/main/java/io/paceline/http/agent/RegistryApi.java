@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The endpoints below {@code /v1/agent/} that need only a registry: services, checks and
- * maintenance. Thread-safe.
+ * maintenance; and the drain of a service. Thread-safe.
  */
 public final class RegistryApi {
   private static final String REPLACE = "replace-existing-checks";
@@ -61,6 +61,7 @@ public final class RegistryApi {
         .write("/v1/agent/service/register", Right.REGISTER, this::register)
         .write("/v1/agent/service/deregister/", Right.REGISTER, this::deregister);
     new ChecksApi(registry, node, targets).addTo(routes);
+    new DrainApi(registry).addTo(routes);
   }
 
   private HttpReply services(HttpCall call) {

@@ -2,8 +2,8 @@ package io.paceline.http.health;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.snapshot.ChangeToken;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.http.access.Right;
@@ -91,18 +91,19 @@ public final class HealthApi {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
     HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    Predicate<ServiceEntry> healthy =
+        entry -> DrainCheck.addedTo(entry.instance()).health().compareTo(worst) <= 0;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
     ShownChecks shown = new ShownChecks(agent, outputs());
     if (CatalogRead.passing(call)) {
       read =
           read.withFailover(
               call.rest(),
-              ServiceFilter.atLeast(worst)
-                  .and(entry -> filter.test(new HealthEntry(entry, shown.of(entry)))));
+              healthy.and(entry -> filter.test(new HealthEntry(entry, shown.of(entry)))));
     }
     List<HealthEntry> entries =
         read.service(call.rest()).stream()
-            .filter(ServiceFilter.atLeast(worst))
+            .filter(healthy)
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();

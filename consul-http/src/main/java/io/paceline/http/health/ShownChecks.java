@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
@@ -66,7 +67,7 @@ public final class ShownChecks {
   /** The checks that determine an instance's health. */
   List<CheckJson> of(ServiceEntry entry) {
     List<CheckJson> checks = new ArrayList<>();
-    for (CheckReport check : entry.instance().checks()) {
+    for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
       checks.add(
           isRemote(entry.node())
               ? CheckJson.of(entry.instance(), check)
@@ -124,7 +125,7 @@ public final class ShownChecks {
     List<CheckJson> checks = new ArrayList<>();
     registry.nodeChecks().forEach(check -> checks.add(timed(CheckJson.ofNode(self, check))));
     for (ServiceInstance instance : registrations) {
-      for (CheckReport check : instance.checks()) {
+      for (CheckReport check : DrainCheck.addedTo(instance).checks()) {
         CheckJson shown = timed(CheckJson.of(instance, check));
         if (!shown.isOfNode()) {
           checks.add(shown);

@@ -76,7 +76,9 @@ record RoutePermissions(ServiceRegistry registry) {
       case REGISTER ->
           needs(
               call -> toRegister(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class)));
-      case "/v1/agent/service/deregister/", "/v1/agent/service/maintenance/" ->
+      case "/v1/agent/service/deregister/",
+          "/v1/agent/service/maintenance/",
+          "/v1/paceline/drain/" ->
           needs(call -> toChange(call.rest()));
       case "/v1/agent/check/register" ->
           needs(

@@ -9,9 +9,11 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCall;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -131,6 +133,11 @@ public final class ScopedRegistry {
     }
 
     @Override
+    public void drainUntilRestart(String id, Duration time) {
+      write(id, () -> draft.drainUntilRestart(id, time));
+    }
+
+    @Override
     public boolean deregister(String id) {
       admit(id);
       return draft.deregister(id);
@@ -206,6 +213,7 @@ public final class ScopedRegistry {
   private static boolean isReserved(String checkId) {
     return checkId.equals("serfhealth")
         || checkId.equals("_node_maintenance")
+        || checkId.startsWith(DrainCheck.ID_PREFIX)
         || checkId.startsWith(SERVICE_MAINTENANCE);
   }
 

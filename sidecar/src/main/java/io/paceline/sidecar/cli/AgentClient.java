@@ -91,6 +91,23 @@ final class AgentClient {
     return request("PUT", path, body);
   }
 
+  /**
+   * A PUT that the agent answers when other members have acknowledged it.
+   *
+   * @param delay how much longer than usual the agent is asked to take
+   * @return the body, also of the 504 that names the missing members
+   */
+  String putAndAwait(String path, Duration delay) throws CommandFailure {
+    try {
+      HttpURLConnection connection = open("PUT", path, ANSWER_MAX.plus(delay));
+      return connection.getResponseCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
+          ? body(connection)
+          : answer(connection);
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
   /** Percent-encodes one path segment. */
   static String encode(String part) {
     return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
@@ -167,15 +184,16 @@ final class AgentClient {
     }
   }
 
+  private static String body(HttpURLConnection connection) throws IOException {
+    boolean failed = connection.getResponseCode() >= 400;
+    try (InputStream stream = failed ? connection.getErrorStream() : connection.getInputStream()) {
+      return stream == null ? "" : new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
   private static String answer(HttpURLConnection connection) throws IOException, CommandFailure {
     int status = connection.getResponseCode();
-    InputStream stream = status < 400 ? connection.getInputStream() : connection.getErrorStream();
-    String text = "";
-    if (stream != null) {
-      try (stream) {
-        text = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-      }
-    }
+    String text = body(connection);
     if (status >= 400) {
       throw new CommandFailure(
           ExitCode.REFUSED,

@@ -24,7 +24,9 @@ enum ExitCode {
   /** The data directory cannot be used: it belongs to another user, or is read-only. */
   DATA_DIRECTORY(8),
   /** Another process in the cluster has the node's name and keeps it. */
-  NAME_TAKEN(9);
+  NAME_TAKEN(9),
+  /** The change is in effect, but some members have not acknowledged it in time. */
+  UNACKNOWLEDGED(10);
 
   private final int status;
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 not available now,",
       "4 bad key file, 5 agent unreachable, 6 request rejected, 7 unsafe address,",
-      "8 bad data directory, 9 node name in use."
+      "8 bad data directory, 9 node name in use, 10 drain not acknowledged."
     })
 public final class PacelineCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
@@ -71,6 +71,7 @@ public final class PacelineCommand implements Runnable {
             new RegisterCommand(),
             new DeregisterCommand(),
             new MaintCommand(),
+            new DrainCommand(),
             new WatchCommand(),
             new MonitorCommand(),
             new EventCommand(),

@@ -40,7 +40,9 @@ class AgentTokensTest {
           Map.entry("\\* /v1/operator/keyring", Right.KEYS),
           Map.entry("GET /(debug/.*|v1/agent/monitor)", Right.OPERATE),
           Map.entry("GET .*", Right.READ),
-          Map.entry("PUT /v1/(agent/(service/|check/|maintenance)|catalog/).*", Right.REGISTER),
+          Map.entry(
+              "PUT /v1/(agent/(service/|check/|maintenance)|catalog/|paceline/drain/).*",
+              Right.REGISTER),
           // These answer 501, or are passed through: see ForwardedRightsTest.
           Map.entry(
               "\\* /v1/(kv/|session/|txn|query/?|acl/|agent/(token|connect)/|operator/|snapshot"
@@ -89,7 +91,7 @@ class AgentTokensTest {
         .doNotBelongToAnyOf(ScopedRegistry.class)
         .should()
         .callMethodWhere(
-            target(nameMatching("change|report|register|update|drain|deregister"))
+            target(nameMatching("change|report|register|update|drain|drainAll|deregister"))
                 .and(target(owner(assignableTo(ServiceRegistry.class)))))
         .check(
             new ClassFileImporter()

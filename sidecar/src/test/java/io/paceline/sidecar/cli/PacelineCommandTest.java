@@ -40,6 +40,7 @@ class PacelineCommandTest {
         "tls",
         "join",
         "maint",
+        "drain",
         "members",
         "services",
         "register",
@@ -150,7 +151,8 @@ class PacelineCommandTest {
             ExitCode.FAILED,
             ExitCode.UNAVAILABLE,
             ExitCode.AGENT_UNREACHABLE, // of other commands
-            ExitCode.REFUSED);
+            ExitCode.REFUSED,
+            ExitCode.UNACKNOWLEDGED);
     String others =
         EnumSet.complementOf(restarted).stream()
             .map(code -> Integer.toString(code.status()))

@@ -224,7 +224,9 @@ class DigAndCurlIT {
         address.isEmpty() ? entry.getAsJsonObject("Node").get("Address").getAsString() : address,
         tags.isEmpty() ? "" : tags.getAsString(),
         entry.getAsJsonArray("Checks").asList().stream()
-            .map(check -> check.getAsJsonObject().get("Status").getAsString())
+            .map(check -> check.getAsJsonObject())
+            .filter(check -> !check.get("CheckID").getAsString().startsWith("_service_drain:"))
+            .map(check -> check.get("Status").getAsString())
             .max(Comparator.comparing(STATES::indexOf))
             .orElse("passing"),
         service.has("DrainingUntil"));

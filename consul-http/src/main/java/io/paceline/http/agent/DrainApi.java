@@ -1,0 +1,92 @@
+package io.paceline.http.agent;
+
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.json.GoDuration;
+import io.paceline.http.access.Right;
+import io.paceline.http.registration.ScopedRegistry;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (ADR 98).
+ * The response is sent when the members have acknowledged that.
+ */
+final class DrainApi {
+  /** systemd's default time for a stop; that of Kubernetes is shorter. */
+  private static final Duration STOP_TIME = Duration.ofSeconds(90);
+
+  private static final Duration LINGER_MAX = Duration.ofMinutes(10);
+  private static final Duration STOP_TIME_MAX = Duration.ofDays(1);
+
+  /** The status for a drain that is in effect, but not acknowledged by all. */
+  private static final int GATEWAY_TIMEOUT = 504;
+
+  private record Outcome(int acknowledged, List<String> missing) {}
+
+  private final ServiceRegistry registry;
+
+  DrainApi(ServiceRegistry registry) {
+    this.registry = registry;
+  }
+
+  void addTo(Router.Builder routes) {
+    routes.write("/v1/paceline/drain/", Right.REGISTER, this::drain);
+  }
+
+  private CompletionStage<HttpReply> drain(HttpCall call) {
+    String id = call.rest();
+    if (id.isEmpty()) {
+      throw new HttpProblem(400, "Missing service ID");
+    }
+    boolean enable = !call.has("enable") || ChecksApi.enable(call);
+    Duration linger = duration(call, "linger", Duration.ZERO, LINGER_MAX);
+    Duration time =
+        Acknowledgements.TIME_LIMIT
+            .plus(linger)
+            .plus(duration(call, "stop-time", STOP_TIME, STOP_TIME_MAX));
+    return new ScopedRegistry(registry, call)
+        .change(draft -> change(draft, id, enable, time))
+        .thenCompose(changed -> registry.acknowledged())
+        .thenApplyAsync(
+            outcome -> reply(call, outcome),
+            CompletableFuture.delayedExecutor(
+                linger.toNanos(), TimeUnit.NANOSECONDS, SharedThreads.EXECUTOR));
+  }
+
+  private static boolean change(RegistryDraft draft, String id, boolean enable, Duration time) {
+    if (draft.service(id).isEmpty()) {
+      throw new HttpProblem(404, RegistryApi.unknownId(id));
+    }
+    draft.drainUntilRestart(id, time); // also to end it: this checks the caller's rights
+    if (!enable) {
+      draft.update(id, instance -> instance.toBuilder().notDraining().build());
+    }
+    return enable;
+  }
+
+  private static HttpReply reply(HttpCall call, Acknowledgements outcome) {
+    HttpReply json = HttpReply.json(call, new Outcome(outcome.received(), outcome.missing()));
+    return outcome.isComplete() ? json : HttpReply.of(GATEWAY_TIMEOUT, json.headers(), json.body());
+  }
+
+  private static Duration duration(HttpCall call, String name, Duration byDefault, Duration max) {
+    return call.parameter(name)
+        .map(GoDuration::parse)
+        .orElse(Optional.of(byDefault))
+        .filter(value -> !value.isNegative() && value.compareTo(max) <= 0)
+        .orElseThrow(
+            () ->
+                new HttpProblem(400, name + " must be a time from 0s to " + GoDuration.text(max)));
+  }
+}

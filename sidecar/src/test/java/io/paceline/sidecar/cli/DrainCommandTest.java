@@ -1,0 +1,60 @@
+package io.paceline.sidecar.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.sidecar.agent.Agent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** {@code paceline drain} at one agent, as a client of another one sees it. */
+class DrainCommandTest {
+  private static final String PASSING = "/v1/health/service/web?passing";
+
+  private static String address(Agent agent) {
+    return "127.0.0.1:" + agent.httpAddress().getPort();
+  }
+
+  private static int run(Agent agent, String line) {
+    return PacelineCommand.run(List.of((line + " --http-addr " + address(agent)).split(" ")));
+  }
+
+  private static String get(Agent agent, String path) throws CommandFailure {
+    return new AgentClient(ConsulAddress.parse(address(agent), 80, 80), "", Optional.empty())
+        .get(path);
+  }
+
+  @Test
+  void consuls_clients_at_other_agents_know_the_drain_when_the_command_returns() throws Exception {
+    try (Agent owner = Agents.start("a", "");
+        Agent peer = Agents.start("b", "--join 127.0.0.1:" + owner.gossipAddress().getPort())) {
+      assertThat(run(owner, "register --name web --port 80")).isZero();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> get(peer, PASSING).contains("web"));
+
+      assertThat(run(owner, "drain web --linger 1ms")).isZero();
+      assertThat(get(peer, PASSING).strip()).isEqualTo("[]");
+      assertThat(get(peer, "/v1/health/state/critical")).contains("_service_drain:web");
+
+      assertThat(run(owner, "drain web --off")).isZero();
+      assertThat(get(peer, PASSING)).contains("web").doesNotContain("_service_drain");
+    }
+  }
+
+  @Test
+  void the_exit_code_tells_a_missing_acknowledgement_from_an_error() throws Exception {
+    try (Agent cutOff = Agents.start("a", "--join 127.0.0.1:1")) {
+      assertThat(run(cutOff, "drain web")).isEqualTo(ExitCode.REFUSED.status());
+      assertThat(run(cutOff, "register --name web --port 80")).isZero();
+      assertThat(run(cutOff, "drain web --linger soon")).isEqualTo(ExitCode.USAGE.status());
+
+      assertThat(run(cutOff, "drain web")).isEqualTo(ExitCode.UNACKNOWLEDGED.status());
+      assertThat(get(cutOff, "/v1/agent/services")).contains("DrainingUntil");
+    }
+  }
+}
