@@ -1,6 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.TaggedAddress;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
@@ -80,12 +81,25 @@ public final class ServiceRecords implements NameRecords {
   private RecordSet addressesOrAlias(int type) {
     Map<Record, Integer> sums = new LinkedHashMap<>();
     for (int i = 0; i < entries.size(); i++) {
-      IpAddress ip = IpAddress.parse(entries.get(i).address());
+      IpAddress ip = IpAddress.parse(address(entries.get(i), type));
       if (ip != null && ip.type() == type) {
         sums.merge(ip.record(lookup.name(), ttl), weights.get(i), ServiceRecords::sum);
       }
     }
     return sums.isEmpty() ? RecordSet.of(alias()) : weighted(sums, List.of());
+  }
+
+  /**
+   * A dual-stack instance, such as a pod, has both addresses as tagged ones. They do not count if
+   * its address is neither of them, as after the translation for another datacenter.
+   */
+  private static String address(ServiceEntry entry, int type) {
+    Map<String, TaggedAddress> tagged = entry.instance().taggedAddresses();
+    TaggedAddress wanted = tagged.get(type == Type.A ? "lan_ipv4" : "lan_ipv6");
+    TaggedAddress other = tagged.get(type == Type.A ? "lan_ipv6" : "lan_ipv4");
+    return wanted != null && other != null && other.address().equals(entry.address())
+        ? wanted.address()
+        : entry.address();
   }
 
   private static int sum(int a, int b) {
