@@ -97,8 +97,8 @@ class PacelineTest {
               Map.of("app.version", "1"),
               Map.of("consul-role", "1"),
               Map.of("k", "é".repeat(300)))) {
-        var bad = a.registry().register(ServiceInstance.builder("bad").meta(meta).build());
-        a.registry().register(ServiceInstance.builder("web").build()).join();
+        var bad = a.registry().register(ServiceInstance.builder("bad").port(0).meta(meta).build());
+        a.registry().register(ServiceInstance.builder("web").port(0).build()).join();
         assertThat(bad).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Consul");
       }
       assertThat(a.registry().registrations())

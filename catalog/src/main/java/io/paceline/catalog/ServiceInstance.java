@@ -14,6 +14,7 @@ import java.util.Optional;
 /** One running copy of a service; immutable. Its identity in a cluster is {@code (node, id)}. */
 @AutoValue
 public abstract class ServiceInstance {
+  private static final int NO_PORT = -1;
 
   ServiceInstance() {}
 
@@ -22,7 +23,7 @@ public abstract class ServiceInstance {
     return new AutoValue_ServiceInstance.Builder()
         .service(service)
         .setId(service)
-        .setPort(0)
+        .setPort(NO_PORT)
         .setTaggedAddresses(Map.of())
         .setTransport(Transport.TCP)
         .setTags(List.of())
@@ -137,7 +138,7 @@ public abstract class ServiceInstance {
       return setAddress(Arguments.unlessEmpty("address", value));
     }
 
-    /** 0 to 65535; 0 by default. */
+    /** 0 to 65535; required. 0 is for a service without a port. */
     public Builder port(int value) {
       return setPort(Arguments.uint16("port", value));
     }
@@ -232,12 +233,21 @@ public abstract class ServiceInstance {
       return checks(checks().stream().filter(check -> !checkId.equals(check.id())).toList());
     }
 
-    /** Builds the instance. */
+    /**
+     * Builds the instance.
+     *
+     * @throws IllegalArgumentException if the port was not set
+     */
     public ServiceInstance build() {
       if (externalNode().isPresent()) {
         setNode(externalNode().map(NodeEntry::name));
       }
-      return autoBuild();
+      ServiceInstance instance = autoBuild();
+      if (instance.port() == NO_PORT) {
+        throw new IllegalArgumentException(
+            "service " + instance.service() + " needs a port: call port(…), with 0 if it has none");
+      }
+      return instance;
     }
 
     // The public setters validate and copy, so that build() need not: it runs at each result of a

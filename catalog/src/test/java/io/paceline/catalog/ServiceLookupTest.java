@@ -75,7 +75,7 @@ class ServiceLookupTest {
 
   private void put(String id, Description description) {
     ServiceInstance instance =
-        description.of(ServiceInstance.builder("web").node("n").id(id)).build();
+        description.of(ServiceInstance.builder("web").port(0).node("n").id(id)).build();
     builder.put(ServiceEntry.of(instance, WatchedCatalog.NODE));
   }
 

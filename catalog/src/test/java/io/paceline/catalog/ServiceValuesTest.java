@@ -165,6 +165,6 @@ class ServiceValuesTest {
   }
 
   private static ServiceInstance.Builder web() {
-    return ServiceInstance.builder("web");
+    return ServiceInstance.builder("web").port(0);
   }
 }

@@ -46,7 +46,8 @@ class NameRulesTest {
     NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "dc1").build();
     for (String service : List.of("shop", "ſhop")) {
       builder.put(
-          ServiceEntry.of(ServiceInstance.builder(service).node(node.name()).build(), node));
+          ServiceEntry.of(
+              ServiceInstance.builder(service).port(0).node(node.name()).build(), node));
     }
 
     assertThat(builder.snapshot().service("shop").entries()).hasSize(1);

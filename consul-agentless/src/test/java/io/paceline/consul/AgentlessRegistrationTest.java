@@ -87,7 +87,7 @@ final class AgentlessRegistrationTest {
   void request_that_hangs_does_not_keep_the_process_from_leaving() throws Exception {
     register("a");
     hanging.addAll(servers.addresses());
-    var waiting = registration.register(ServiceInstance.builder("web").id("b").build());
+    var waiting = registration.register(ServiceInstance.builder("web").port(0).id("b").build());
     await().atMost(PATIENCE).until(() -> hung.get() > 0);
     hanging.remove(ConsulAddress.parse("c"));
     assertThat(registration.leave(Duration.ZERO)).isTrue();
@@ -118,7 +118,7 @@ final class AgentlessRegistrationTest {
   }
 
   private static ServiceInstance web(String id) {
-    return ServiceInstance.builder("web").id(id).build();
+    return ServiceInstance.builder("web").port(0).id(id).build();
   }
 
   @Test

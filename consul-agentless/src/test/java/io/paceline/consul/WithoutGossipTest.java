@@ -68,7 +68,7 @@ final class WithoutGossipTest {
           RegistrationConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
       try (ConsulServers servers = new ConsulServers(consul.servers(1));
           AgentlessRegistration registration = AgentlessRegistration.start(servers, config)) {
-        registration.register(ServiceInstance.builder("web").build()).get(60, SECONDS);
+        registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);
         assertThat(consul.services(config.node())).containsExactly("web");
       }
     }

@@ -44,7 +44,7 @@ class HttpApiTest {
     CompletableFuture<HttpReply> held = send("GET", path + "&index=" + index, "");
     assertThat(held).isNotDone();
 
-    catalog.with(ServiceInstance.builder("db").node("n1").build());
+    catalog.with(ServiceInstance.builder("db").port(0).node("n1").build());
 
     assertThat(held.join().body().utf8()).contains("\"Service\":\"db\"");
   }

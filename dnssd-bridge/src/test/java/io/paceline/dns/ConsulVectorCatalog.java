@@ -66,7 +66,7 @@ public final class ConsulVectorCatalog {
   }
 
   private static ServiceInstance.Builder at(String service, String node) {
-    return ServiceInstance.builder(service).node(node);
+    return ServiceInstance.builder(service).port(0).node(node);
   }
 
   public static CheckReport check(HealthStatus status) {

@@ -31,7 +31,7 @@ class LiveConsulInteropTest {
     FixedCatalog catalog = ConsulVectorCatalog.load();
     try (LiveConsul consul = new LiveConsul()) {
       consul.register(catalog);
-      ServiceInstance.Builder itself = ServiceInstance.builder("consul").node("srv1");
+      ServiceInstance.Builder itself = ServiceInstance.builder("consul").port(0).node("srv1");
       catalog.instance(itself.port(consul.serverPort));
       var paceline = new WireExchange(DnsConfig.builder().node("srv1").build(), catalog);
       Map<String, Object> different = new LinkedHashMap<>();

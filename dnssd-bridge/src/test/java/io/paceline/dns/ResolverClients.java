@@ -35,7 +35,7 @@ final class ResolverClients {
             .node("n1", "127.0.0.1", Map.of())
             .node("n6", "2001:db8::6", Map.of())
             .instance(ServiceInstance.builder("web").node("n1").port(web.getAddress().getPort()))
-            .instance(ServiceInstance.builder("six").node("n6"));
+            .instance(ServiceInstance.builder("six").port(0).node("n6"));
     DnsConfig config =
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53))

@@ -145,7 +145,7 @@ final class GossipNodeTest {
   void services_of_a_node_that_leaves_vanish_and_it_is_shown_as_left() throws IOException {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
-    b.catalog().register(ServiceInstance.builder("web").build()).join();
+    b.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(a, "web", "b/web");
 
     b.leave().orTimeout(30, TimeUnit.SECONDS).join();
@@ -160,7 +160,7 @@ final class GossipNodeTest {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
     GossipNode c = nodes.start(config("c"), a);
-    b.catalog().register(ServiceInstance.builder("web").build()).join();
+    b.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitStatus(b, c, MemberStatus.ALIVE);
 

@@ -80,7 +80,7 @@ final class WildcardNodes {
     WanConfig wan =
         candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
     try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2").wan(wan))) {
-      far.catalog().register(ServiceInstance.builder("web").build()).join();
+      far.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
       member.wan().retain("web");
       await("the member imports a service")
           .atMost(PATIENCE)

@@ -63,7 +63,7 @@ class MemberServiceCatalogTest {
   @Test
   void a_registration_is_visible_at_once_and_keeps_the_view_of_consul() {
     ServiceView before = services.lookup("consul");
-    a.catalog().register(ServiceInstance.builder("web").build()).join();
+    a.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
 
     assertThat(send("/v1/catalog/services").join().body().utf8())
         .isEqualTo("{\"consul\":[],\"web\":[]}");

@@ -140,7 +140,8 @@ class CatalogNameResolverTest {
 
   @Test
   void channel_waits_for_the_first_import_and_follows_its_filter_across_datacenters() {
-    FakeDatacenters world = new FakeDatacenters().put("dc1", ServiceInstance.builder("orders"));
+    FakeDatacenters world =
+        new FakeDatacenters().put("dc1", ServiceInstance.builder("orders").port(0));
     CompletableFuture<Void> imported = world.linkSlowly("dc2");
     start(
         new PacelineNameResolverProvider(
@@ -148,7 +149,7 @@ class CatalogNameResolverTest {
             name -> ServiceChooser.builder(world.catalog, name).filter(ServiceFilter.tag("v2"))));
     assertThat(results).isEmpty();
 
-    world.put("dc2", ServiceInstance.builder("orders").tags(List.of("v2")));
+    world.put("dc2", ServiceInstance.builder("orders").port(0).tags(List.of("v2")));
     imported.complete(null);
     runTasks();
     world.cut("dc2");

@@ -50,7 +50,9 @@ class DnsResolverInteropTest {
             .addService(new WhoService(ip))
             .build()
             .start();
-        node.catalog().register(ServiceInstance.builder("web").id(ip).address(ip).build()).join();
+        node.catalog()
+            .register(ServiceInstance.builder("web").port(0).id(ip).address(ip).build())
+            .join();
       }
 
       Channel channel =

@@ -59,6 +59,7 @@ class CatalogNamesTest {
     NodeEntry node = NodeEntry.builder("n", "10.9.9.9", "dc1").build();
     ServiceInstance instance =
         ServiceInstance.builder(service)
+            .port(0)
             .id(id)
             .node("n")
             .address(address)
@@ -89,8 +90,8 @@ class CatalogNamesTest {
   void a_name_fails_over_to_a_linked_datacenter() throws Exception {
     FakeDatacenters world =
         new FakeDatacenters()
-            .put("dc1", ServiceInstance.builder("web"))
-            .put("dc2", ServiceInstance.builder("web").tags(List.of("v2")));
+            .put("dc1", ServiceInstance.builder("web").port(0))
+            .put("dc2", ServiceInstance.builder("web").port(0).tags(List.of("v2")));
     domains.add(
         List.of(
             new ServedDomain(

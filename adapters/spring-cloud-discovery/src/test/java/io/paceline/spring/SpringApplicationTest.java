@@ -225,7 +225,7 @@ class SpringApplicationTest {
     String url = "http://127.0.0.1:" + port(shop) + "/actuator/health";
     catalog
         .register(
-            io.paceline.catalog.ServiceInstance.builder("checked").build(),
+            io.paceline.catalog.ServiceInstance.builder("checked").port(0).build(),
             List.of(
                 HealthCheck.http(url).interval(interval).timeout(PATIENCE).build(),
                 HealthCheck.grpc("127.0.0.1", port(shop), "")

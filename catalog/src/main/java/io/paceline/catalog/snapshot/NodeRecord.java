@@ -15,7 +15,7 @@ public final class NodeRecord {
 
   /** The record to register for a node. Add the node's checks to it. */
   public static ServiceInstance of(NodeEntry node) {
-    return ServiceInstance.builder(SERVICE).id(id(node.name())).externalNode(node).build();
+    return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
 
   /** The id of a node's record among the records of its owner. */

@@ -141,7 +141,8 @@ class LastKnownGoodTest {
 
   private void up(String node) {
     catalog.putNode(node(node));
-    catalog.put(ServiceEntry.of(ServiceInstance.builder("web").node(node).build(), node(node)));
+    catalog.put(
+        ServiceEntry.of(ServiceInstance.builder("web").port(0).node(node).build(), node(node)));
   }
 
   private void down(String... nodes) {

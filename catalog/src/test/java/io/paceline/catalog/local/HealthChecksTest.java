@@ -90,7 +90,7 @@ class HealthChecksTest {
   }
 
   private static LocalService service(String id, HealthCheck... wanted) {
-    ServiceInstance instance = ServiceInstance.builder(id).build();
+    ServiceInstance instance = ServiceInstance.builder(id).port(0).build();
     return new LocalService(id, instance, List.of(), Optional.empty(), false, false)
         .with(instance, List.of(wanted));
   }

@@ -93,7 +93,7 @@ class LocalRegistryTest {
   }
 
   private void register(String id, HealthCheck... checks) {
-    done(registry.register(ServiceInstance.builder(id).build(), List.of(checks)));
+    done(registry.register(ServiceInstance.builder(id).port(0).build(), List.of(checks)));
   }
 
   private static HealthCheck ttl(String id) {
@@ -371,7 +371,7 @@ class LocalRegistryTest {
   @Test
   @SuppressWarnings("NullAway")
   void wrong_arguments_throw_at_the_call() {
-    ServiceInstance web = ServiceInstance.builder("web").build();
+    ServiceInstance web = ServiceInstance.builder("web").port(0).build();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> registry.register(web, List.of(ttl("a"), ttl("a"))))
         .withMessageContaining("two checks");
@@ -387,7 +387,7 @@ class LocalRegistryTest {
   void registration_uses_the_checks_that_the_list_had_at_the_call() {
     List<HealthCheck> checks = new ArrayList<>(List.of(ttl("a")));
     CompletableFuture<Void> registered =
-        registry.register(ServiceInstance.builder("web").build(), checks);
+        registry.register(ServiceInstance.builder("web").port(0).build(), checks);
     checks.clear();
     done(registered);
     assertThat(registry.checks()).containsOnlyKeys("a");
@@ -396,9 +396,11 @@ class LocalRegistryTest {
   @Test
   void changes_that_a_close_interrupts_fail_and_are_not_on_the_disk() {
     owner.written = new CompletableFuture<>();
-    CompletableFuture<Void> storing = registry.register(ServiceInstance.builder("web").build());
+    CompletableFuture<Void> storing =
+        registry.register(ServiceInstance.builder("web").port(0).build());
     timer.pass(Duration.ZERO);
-    CompletableFuture<Void> queued = registry.register(ServiceInstance.builder("db").build());
+    CompletableFuture<Void> queued =
+        registry.register(ServiceInstance.builder("db").port(0).build());
     owner.written = CompletableFuture.completedFuture(null);
     registry.close();
     assertThatThrownBy(storing::join).hasMessageContaining("closed");
@@ -409,7 +411,8 @@ class LocalRegistryTest {
   @Test
   void a_change_whose_room_is_granted_after_a_close_is_not_on_the_disk() {
     owner.granted = new CompletableFuture<>();
-    CompletableFuture<Void> reserving = registry.register(ServiceInstance.builder("web").build());
+    CompletableFuture<Void> reserving =
+        registry.register(ServiceInstance.builder("web").port(0).build());
     timer.pass(Duration.ZERO);
     registry.close();
     owner.granted.complete(null);
@@ -424,7 +427,7 @@ class LocalRegistryTest {
         registry.change(
             draft -> {
               draft.deregister("web");
-              draft.register(ServiceInstance.builder("db").build(), List.of());
+              draft.register(ServiceInstance.builder("db").port(0).build(), List.of());
               return draft.removeCheck("web", draft.service("web").orElseThrow().key());
             });
     assertThatThrownBy(() -> done(change)).hasMessageContaining("No value present");
@@ -448,9 +451,10 @@ class LocalRegistryTest {
   void a_change_without_room_fails_alone_among_those_that_are_stored_together() {
     List<CompletableFuture<Void>> changes = new ArrayList<>();
     for (int i = 0; i < ROOM; i++) {
-      changes.add(registry.register(ServiceInstance.builder("s" + i).build()));
+      changes.add(registry.register(ServiceInstance.builder("s" + i).port(0).build()));
     }
-    CompletableFuture<Void> tooMany = registry.register(ServiceInstance.builder("more").build());
+    CompletableFuture<Void> tooMany =
+        registry.register(ServiceInstance.builder("more").port(0).build());
     CompletableFuture<Void> last = registry.register(ServiceInstance.builder("s0").port(1).build());
     assertThatThrownBy(() -> done(tooMany)).hasMessageContaining("no room");
     changes.forEach(this::done);
@@ -476,7 +480,8 @@ class LocalRegistryTest {
   @Test
   void a_reservation_is_held_while_the_change_is_stored_and_released_if_that_fails() {
     owner.written = new CompletableFuture<>();
-    CompletableFuture<Void> change = registry.register(ServiceInstance.builder("web").build());
+    CompletableFuture<Void> change =
+        registry.register(ServiceInstance.builder("web").port(0).build());
     timer.pass(Duration.ZERO);
     assertThat(owner.reserved).isTrue();
 
@@ -508,7 +513,7 @@ class LocalRegistryTest {
         LocalRegistry.of("a", owner, (probe, timeout) -> new CompletableFuture<>())) {
       List<CompletableFuture<Boolean>> accepted =
           IntStream.range(0, 3 * ROOM)
-              .mapToObj(i -> ServiceInstance.builder("s" + i).build())
+              .mapToObj(i -> ServiceInstance.builder("s" + i).port(0).build())
               .map(
                   instance ->
                       CompletableFuture.completedFuture(instance)
@@ -714,7 +719,7 @@ class LocalRegistryTest {
         LocalRegistry.of("a", owner, (probe, timeout) -> new CompletableFuture<>())) {
       for (int i = 0; i < ROOM; i++) {
         threaded.register(
-            ServiceInstance.builder("s" + i).build(),
+            ServiceInstance.builder("s" + i).port(0).build(),
             List.of(blocking.id("a").build(), blocking.id("b").build()));
       }
       assertThat(running.await(1, TimeUnit.MINUTES)).isTrue();

@@ -105,6 +105,7 @@ final class HealthAnswerTest {
     attributes.put("txtvers", "1");
     ServiceInstance instance =
         ServiceInstance.builder("dns")
+            .port(0)
             .node("n")
             .transport(Transport.UDP)
             .zone("eu-1a")
@@ -114,20 +115,20 @@ final class HealthAnswerTest {
             .meta(Map.of("version", "2"))
             .build();
     Map<String, String> meta = ServiceMeta.write(instance);
-    ServiceInstance.Builder read = ServiceInstance.builder("dns").node("n");
+    ServiceInstance.Builder read = ServiceInstance.builder("dns").port(0).node("n");
     ServiceMeta.read(meta, read);
     assertThat(read.build()).isEqualTo(instance);
   }
 
   @Test
   void instance_without_any_of_it_has_just_its_own_meta() {
-    ServiceInstance plain = ServiceInstance.builder("web").meta(Map.of("a", "b")).build();
+    ServiceInstance plain = ServiceInstance.builder("web").port(0).meta(Map.of("a", "b")).build();
     assertThat(ServiceMeta.write(plain)).isEqualTo(Map.of("a", "b"));
   }
 
   @Test
   void meta_that_consul_would_refuse_is_refused_here() {
-    ServiceInstance.Builder web = ServiceInstance.builder("web");
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
     for (Map<String, String> meta :
         List.of(Map.of("a b", "c"), Map.of("k".repeat(129), ""), Map.of("k", "v".repeat(513)))) {
       assertThatIllegalArgumentException()
@@ -137,12 +138,12 @@ final class HealthAnswerTest {
 
   @Test
   void paceline_meta_that_makes_no_sense_is_ignored() {
-    ServiceInstance.Builder read = ServiceInstance.builder("s").node("n");
+    ServiceInstance.Builder read = ServiceInstance.builder("s").port(0).node("n");
     Map<String, String> meta = new LinkedHashMap<>();
     meta.put("paceline-warm-up", "soon");
     meta.put("paceline-draining", "-1");
     meta.put("paceline-txt-0", "=no key");
     ServiceMeta.read(meta, read);
-    assertThat(read.build()).isEqualTo(ServiceInstance.builder("s").node("n").build());
+    assertThat(read.build()).isEqualTo(ServiceInstance.builder("s").port(0).node("n").build());
   }
 }

@@ -52,7 +52,7 @@ final class BlockingQueryTest {
 
   private static ServiceEntry entry(String id) {
     return ServiceEntry.of(
-        ServiceInstance.builder("web").id(id).node("n").build(),
+        ServiceInstance.builder("web").port(0).id(id).node("n").build(),
         NodeEntry.builder("n", "10.0.0.1", "dc1").build());
   }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class OwnInstancesTest {
-  private static final ServiceInstance WEB = ServiceInstance.builder("web").build();
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(0).build();
 
   private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
 

@@ -51,7 +51,8 @@ final class ReaperLoopTest {
               consul.servers(name.hashCode()),
               RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build(),
               clock.getAsLong());
-      registration.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
+      registration.want(
+          Map.of("a", ServiceInstance.builder("web").port(0).id("a").node("n").build()));
       registrations.put(name, registration);
       reapers.put(name, reaper(name, members));
     }

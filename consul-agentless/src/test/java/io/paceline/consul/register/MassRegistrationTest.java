@@ -27,7 +27,7 @@ final class MassRegistrationTest {
       RegistrationConfig config =
           RegistrationConfig.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
       RegistrationLoop process = new RegistrationLoop(consul.servers(i), config, clock.getAsLong());
-      process.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
+      process.want(Map.of("a", ServiceInstance.builder("web").port(0).id("a").node("n").build()));
       loops.add(process);
       due.add(new long[] {clock.getAsLong(), i});
     }

@@ -153,7 +153,7 @@ class BlockingQueriesTest {
     assertThat(agent.get(uri + "?hash=other").body().utf8()).contains("\"ContentHash\":\"" + hash);
 
     CompletableFuture<HttpReply> held = agent.send("GET", uri + "?hash=" + hash, "");
-    agent.registry().register(ServiceInstance.builder("other").build()).join();
+    agent.registry().register(ServiceInstance.builder("other").port(0).build()).join();
     agent.registry().register(ServiceInstance.builder("api").port(2).build()).join();
     assertThat(held.join().body().utf8()).contains("\"Port\":2");
 
@@ -182,7 +182,12 @@ class BlockingQueriesTest {
   private void changeWeb() {
     CheckReport check = CheckReport.builder("new", HealthStatus.PASSING).build();
     catalog.with(
-        ServiceInstance.builder("web").node("n1").tags("new").checks(List.of(check)).build());
+        ServiceInstance.builder("web")
+            .port(0)
+            .node("n1")
+            .tags("new")
+            .checks(List.of(check))
+            .build());
   }
 
   private CompletableFuture<HttpReply> watch(String uri) {

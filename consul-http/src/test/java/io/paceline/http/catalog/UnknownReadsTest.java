@@ -148,7 +148,7 @@ class UnknownReadsTest {
     catalog.with(UNKNOWN).loaded = new CompletableFuture<>();
     CompletableFuture<HttpReply> first = agent.send("GET", "/v1/" + path, "");
 
-    catalog.with(ServiceInstance.builder("db").node("n1").build()).with(Freshness.CURRENT);
+    catalog.with(ServiceInstance.builder("db").port(0).node("n1").build()).with(Freshness.CURRENT);
     catalog.loaded.complete(null);
     assertThat(first.join().body().utf8()).contains("\"db\"");
   }

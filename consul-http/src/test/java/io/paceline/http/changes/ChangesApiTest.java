@@ -41,7 +41,7 @@ class ChangesApiTest {
   }
 
   private void register(int number) {
-    catalog.with(ServiceInstance.builder("db").id("db-" + number).node("n1").build());
+    catalog.with(ServiceInstance.builder("db").port(0).id("db-" + number).node("n1").build());
   }
 
   private HttpStream follow() {

@@ -39,7 +39,10 @@ class EventApiTest {
 
   @Test
   void lists_only_events_whose_filters_match_this_agent() {
-    agent.registry().register(ServiceInstance.builder("web").tags(List.of("blue")).build()).join();
+    agent
+        .registry()
+        .register(ServiceInstance.builder("web").port(0).tags(List.of("blue")).build())
+        .join();
     fire("deploy?node=b");
     fire("deploy?service=db");
     fire("deploy?service=web&tag=green");

@@ -48,7 +48,8 @@ class ConsulAclsTest {
             .change(
                 draft -> {
                   gate.join();
-                  draft.register(ServiceInstance.builder("db").id("db-1").build(), List.of());
+                  draft.register(
+                      ServiceInstance.builder("db").port(0).id("db-1").build(), List.of());
                   return true;
                 });
     List<CompletableFuture<HttpReply>> replies =

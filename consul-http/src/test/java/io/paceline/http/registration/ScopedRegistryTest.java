@@ -135,7 +135,8 @@ class ScopedRegistryTest {
             .change(
                 draft -> {
                   gate.join();
-                  draft.register(ServiceInstance.builder("db").id("web-1").build(), List.of());
+                  draft.register(
+                      ServiceInstance.builder("db").port(0).id("web-1").build(), List.of());
                   return true;
                 });
     var removed = agent.send(web.call("PUT", "/v1/agent/service/deregister/web-1", ""));

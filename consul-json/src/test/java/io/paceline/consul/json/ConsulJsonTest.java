@@ -35,7 +35,7 @@ class ConsulJsonTest {
 
   @Test
   void fields_that_consul_lacks_appear_only_when_set() {
-    ServiceInstance.Builder web = ServiceInstance.builder("web");
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0);
     assertThat(ConsulJson.write(ServiceJson.of(web.build())))
         .doesNotContain("Attributes", "Zone", "Port");
 

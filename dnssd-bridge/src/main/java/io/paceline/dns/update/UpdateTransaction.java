@@ -286,7 +286,11 @@ final class UpdateTransaction {
     if (own == null) {
       ServiceType type = id.type();
       draft.register(
-          ServiceInstance.builder(type.service()).id(id.text()).transport(type.transport()).build(),
+          ServiceInstance.builder(type.service())
+              .port(0)
+              .id(id.text())
+              .transport(type.transport())
+              .build(),
           List.of());
     }
     draft.update(id.text(), base -> UpdatedInstance.describe(base, srv, all, published));

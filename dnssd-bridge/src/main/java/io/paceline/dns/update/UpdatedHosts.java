@@ -41,7 +41,8 @@ record UpdatedHosts(UpdateKey key, RegistryDraft draft) {
       return;
     }
     if (addresses(host).isEmpty()) {
-      draft.register(ServiceInstance.builder(UpdateMeta.HOST_SERVICE).id(id).build(), List.of());
+      draft.register(
+          ServiceInstance.builder(UpdateMeta.HOST_SERVICE).port(0).id(id).build(), List.of());
     }
 
     Map<String, TaggedAddress> tagged = UpdateMeta.taggedAddresses(addresses, 0);

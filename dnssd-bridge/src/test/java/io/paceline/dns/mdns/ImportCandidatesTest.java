@@ -42,7 +42,7 @@ class ImportCandidatesTest {
   @ParameterizedTest
   @ValueSource(strings = {"paceline-n2", "paceline-n2-3"})
   void a_members_host_is_not_imported_even_after_the_member_has_gone(String host) {
-    ServiceInstance other = ServiceInstance.builder("db").node("n2").build();
+    ServiceInstance other = ServiceInstance.builder("db").port(0).node("n2").build();
     assertThat(isSelected(seen("a", host), Catalogs.of(other))).isFalse();
     assertThat(isSelected(seen("b", host), Catalogs.of())).isFalse();
   }

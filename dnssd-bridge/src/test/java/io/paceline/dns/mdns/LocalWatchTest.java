@@ -17,7 +17,7 @@ class LocalWatchTest {
     AtomicInteger changes = new AtomicInteger();
     world.catalog.watchAll(new LocalWatch(List.of("web"), changes::incrementAndGet), Runnable::run);
 
-    world.put("dc2", web(HealthStatus.PASSING)).put("dc1", ServiceInstance.builder("db"));
+    world.put("dc2", web(HealthStatus.PASSING)).put("dc1", ServiceInstance.builder("db").port(0));
     assertThat(changes).hasValue(1);
 
     world.put("dc1", web(HealthStatus.WARNING));

@@ -307,7 +307,7 @@ class QueryEdgeCasesTest {
   @Test
   void only_ascii_letters_are_compared_without_case() {
     FixedCatalog catalog = new FixedCatalog().node("n", "10.0.0.1", java.util.Map.of());
-    catalog.instance(io.paceline.catalog.ServiceInstance.builder("caf\u00e9").node("n"));
+    catalog.instance(io.paceline.catalog.ServiceInstance.builder("caf\u00e9").port(0).node("n"));
     WireExchange exchange = new WireExchange(DnsConfig.builder().build(), catalog);
     assertThat(exchange.udp(RawQuery.of("CAF\u00e9.service.consul", Type.A).build()).getRcode())
         .isEqualTo(Rcode.NOERROR);

@@ -41,9 +41,11 @@ class StalenessTest {
           .node("n1", "10.0.0.1", Map.of())
           .node("a.rack", "10.0.0.2", Map.of())
           .instance(ServiceInstance.builder("web").node("n1").port(80).tags(List.of("a.b")))
-          .instance(ServiceInstance.builder("alias").node("n1").address("no.service.consul"))
+          .instance(
+              ServiceInstance.builder("alias").port(0).node("n1").address("no.service.consul"))
           .instance(
               ServiceInstance.builder("down")
+                  .port(0)
                   .node("n1")
                   .checks(List.of(CheckReport.builder("c", HealthStatus.CRITICAL).build())));
   private final WireExchange server =

@@ -50,7 +50,7 @@ class RecursorTest {
     FixedCatalog external = new FixedCatalog().node("n1", "192.0.2.1", Map.of());
     for (int i = 1; i <= 100; i++) {
       external.instance(
-          ServiceInstance.builder("many").id("i" + i).node("n1").address("192.0.2." + i));
+          ServiceInstance.builder("many").port(0).id("i" + i).node("n1").address("192.0.2." + i));
     }
     resolver =
         DnsServer.start(DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external);

@@ -299,8 +299,12 @@ class UpdateTest {
   @Test
   void instances_of_other_owners_count_for_prerequisites_and_cannot_be_changed()
       throws IOException {
-    server.node.catalog().register(ServiceInstance.builder("web").build()).join();
-    server.node.catalog().register(ServiceInstance.builder("db").id("c._web._tcp").build()).join();
+    server.node.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    server
+        .node
+        .catalog()
+        .register(ServiceInstance.builder("db").port(0).id("c._web._tcp").build())
+        .join();
     try (var peer = new UpdatableServer("n2")) {
       peer.apply("add remote._web._tcp SRV 0 0 1 n2.node");
       peer.node.join(List.of(NetUtil.toSocketAddressString(server.node.address())));

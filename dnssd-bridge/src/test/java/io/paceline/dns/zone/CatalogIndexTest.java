@@ -19,7 +19,8 @@ class CatalogIndexTest {
     NodeEntry node = NodeEntry.builder(name, address, datacenter).build();
     catalog.putNode(node);
     catalog.put(
-        ServiceEntry.of(ServiceInstance.builder("web").node(name).address(address).build(), node));
+        ServiceEntry.of(
+            ServiceInstance.builder("web").port(0).node(name).address(address).build(), node));
     index = new CatalogIndex(catalog.snapshot(), index);
   }
 

@@ -77,7 +77,9 @@ class DatacenterFailoverTest {
 
   @Test
   void nothing_is_denied_until_the_linked_datacenters_are_known() {
-    world.put("dc1", ServiceInstance.builder("db")).freshness(Freshness.unknown("starting"));
+    world
+        .put("dc1", ServiceInstance.builder("db").port(0))
+        .freshness(Freshness.unknown("starting"));
     List<String> names = List.of("web.service", "web.service.dc2", "n.node.dc2");
     assertThat(names).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.SERVFAIL);
     assertThat(data(resolve("db.service", Type.A))).containsExactly("10.0.0.1");
@@ -131,7 +133,7 @@ class DatacenterFailoverTest {
     srv("web.service");
     assertThat(world.imported).containsExactly("web");
 
-    world.put("dc2", ServiceInstance.builder("db"));
+    world.put("dc2", ServiceInstance.builder("db").port(0));
     srv("web.service");
     assertThat(server.counters.cacheHits.sum()).isEqualTo(1);
   }
@@ -140,7 +142,7 @@ class DatacenterFailoverTest {
   @ValueSource(booleans = {false, true})
   void first_query_waits_for_the_import_unless_it_stays_local(boolean tcp) throws IOException {
     CompletableFuture<Void> imported =
-        world.put("dc1", ServiceInstance.builder("db")).linkSlowly("dc2");
+        world.put("dc1", ServiceInstance.builder("db").port(0)).linkSlowly("dc2");
     DnsConfig config =
         DnsConfig.builder()
             .bind(new InetSocketAddress(WireExchange.CLIENT, 0))

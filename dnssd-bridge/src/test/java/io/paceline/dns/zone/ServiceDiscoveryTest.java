@@ -68,7 +68,7 @@ class ServiceDiscoveryTest {
   @Test
   void service_types_are_listed_once_each_by_transport() {
     catalog.instance(web("a")).instance(web("b"));
-    catalog.instance(ServiceInstance.builder("dns").node("n1").transport(Transport.UDP));
+    catalog.instance(ServiceInstance.builder("dns").port(0).node("n1").transport(Transport.UDP));
     assertThat(targets("_services._dns-sd._udp.svc.example"))
         .containsExactly("_dns._udp.svc.example.", "_web._tcp.svc.example.");
     assertThat(targets("_services._dns-sd._udp.other.example"))
@@ -103,7 +103,7 @@ class ServiceDiscoveryTest {
   @Test
   void target_is_the_node_and_its_address_where_the_nodes_name_is_no_host_name() {
     catalog.instance(web("a"));
-    catalog.instance(ServiceInstance.builder("colon").id("c").node("al:web"));
+    catalog.instance(ServiceInstance.builder("colon").port(0).id("c").node("al:web"));
     SRVRecord plain = (SRVRecord) only(resolve("a@n1._web._tcp.svc.example", Type.SRV));
     assertThat(plain.getTarget()).hasToString("n1.node.dc1.svc.example.");
     SRVRecord odd = (SRVRecord) only(resolve("c@al:web._colon._tcp.svc.example", Type.SRV));

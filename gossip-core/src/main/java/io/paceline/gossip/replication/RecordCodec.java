@@ -140,7 +140,7 @@ public final class RecordCodec {
       throws WireFormatException {
     MsgpackReader in = new MsgpackReader(body.toByteArray());
     try {
-      ServiceInstance.Builder builder = ServiceInstance.builder(id).node(node);
+      ServiceInstance.Builder builder = ServiceInstance.builder(id).port(0).node(node);
       boolean hasService = false;
       for (int fields = in.mapHeader(); fields > 0; fields--) {
         String field = in.fieldName(FIELDS);

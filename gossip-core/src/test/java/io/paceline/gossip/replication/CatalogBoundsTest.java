@@ -127,7 +127,7 @@ class CatalogBoundsTest {
 
   private static ServiceInstance checked(String service, HealthStatus status, String output) {
     CheckReport check = CheckReport.builder("up", status).output(output).build();
-    return ServiceInstance.builder(service).node("owner").putCheck(check).build();
+    return ServiceInstance.builder(service).port(0).node("owner").putCheck(check).build();
   }
 
   @Test
@@ -285,7 +285,11 @@ class CatalogBoundsTest {
     cluster.announce(small);
     for (int i = 0; i < 20; i++) {
       node("n1")
-          .register(ServiceInstance.builder("s" + i).tags(Collections.nCopies(1_000, "a")).build());
+          .register(
+              ServiceInstance.builder("s" + i)
+                  .port(0)
+                  .tags(Collections.nCopies(1_000, "a"))
+                  .build());
       cluster.runFor(Duration.ofSeconds(1));
     }
     node("n2").register("web", "w1");
@@ -346,6 +350,7 @@ class CatalogBoundsTest {
 
   private static ServiceInstance padded(String service, int bytes) {
     return ServiceInstance.builder(service)
+        .port(0)
         .id(service)
         .node("n1")
         .meta(Map.of("padding", "x".repeat(bytes)))

@@ -383,6 +383,7 @@ class CatalogProtocolTest {
 
   private static ServiceInstance padded(String service, int bytes) {
     return ServiceInstance.builder(service)
+        .port(0)
         .id(service)
         .node("n1")
         .meta(Map.of("padding", "x".repeat(bytes)))

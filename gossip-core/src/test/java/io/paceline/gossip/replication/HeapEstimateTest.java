@@ -66,7 +66,7 @@ class HeapEstimateTest {
   }
 
   private static ServiceInstance.Builder service() {
-    return ServiceInstance.builder("web");
+    return ServiceInstance.builder("web").port(0);
   }
 
   private static long usedBytes() {

@@ -26,7 +26,7 @@ final class RandomServices {
   }
 
   ServiceInstance instance(String node, String id) {
-    ServiceInstance.Builder service = ServiceInstance.builder(text(1));
+    ServiceInstance.Builder service = ServiceInstance.builder(text(1)).port(0);
     if (random.nextInt(4) == 0) {
       service.externalNode(
           NodeEntry.builder(text(1), text(0), text(0))

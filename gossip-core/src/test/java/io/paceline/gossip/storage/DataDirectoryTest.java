@@ -132,7 +132,7 @@ final class DataDirectoryTest {
     List<HealthCheck> all = new ArrayList<>(checks);
     all.add(HealthCheck.callback(() -> CheckResult.PASSING).build());
     Map<String, CheckTimes> times = Map.of("post", new CheckTimes(1_800_000_000_000L, -5, 7));
-    ServiceInstance web = ServiceInstance.builder("web").node("a").build();
+    ServiceInstance web = ServiceInstance.builder("web").port(0).node("a").build();
     try (DataDirectory directory = DataDirectory.open(path())) {
       Optional<ServiceToken> token = Optional.of(ServiceToken.of("secret"));
       directory.writeRegistrations(List.of(new StoredService("web", web, all, times, token)));

@@ -64,12 +64,13 @@ final class WanTest {
           .catalog()
           .register(
               ServiceInstance.builder("web")
+                  .port(0)
                   .id("web" + i)
                   .meta(Map.of("large", "x".repeat(20_000)))
                   .build())
           .join();
     }
-    origin.catalog().register(ServiceInstance.builder("private").build()).join();
+    origin.catalog().register(ServiceInstance.builder("private").port(0).build()).join();
 
     await(() -> !plain.wan().datacenters().isEmpty());
     plain.wan().importService("private").join();
@@ -104,7 +105,7 @@ final class WanTest {
 
     other
         .catalog()
-        .register(ServiceInstance.builder("db").tags(WanConfig.EXPORT_TAG).build())
+        .register(ServiceInstance.builder("db").port(0).tags(WanConfig.EXPORT_TAG).build())
         .join();
 
     seen.get(1, TimeUnit.MINUTES);
@@ -233,7 +234,7 @@ final class WanTest {
     GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0).wan(wan.build()));
     GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
 
-    origin.catalog().register(ServiceInstance.builder("web").build()).join();
+    origin.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
     plain.wan().retain("web");
 
     await(() -> imported(plain, "web") == 1);
@@ -305,7 +306,11 @@ final class WanTest {
         start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
     gateway
         .catalog()
-        .register(ServiceInstance.builder("web").meta(Map.of("large", "x".repeat(20_000))).build())
+        .register(
+            ServiceInstance.builder("web")
+                .port(0)
+                .meta(Map.of("large", "x".repeat(20_000)))
+                .build())
         .join();
     await(() -> status(gateway).isGateway());
     String hello =

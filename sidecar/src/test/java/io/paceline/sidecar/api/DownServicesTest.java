@@ -49,7 +49,7 @@ class DownServicesTest {
 
   @Test
   void deregistered_service_of_an_external_node_is_not_down() {
-    register(ServiceInstance.builder("db").externalNode(node("rds")).build());
+    register(ServiceInstance.builder("db").port(0).externalNode(node("rds")).build());
     removeWithNode("db", "rds");
     assertThat(down.list()).isEmpty();
   }
@@ -71,7 +71,7 @@ class DownServicesTest {
   }
 
   private void register(String service, String node) {
-    register(ServiceInstance.builder(service).node(node).build());
+    register(ServiceInstance.builder(service).port(0).node(node).build());
   }
 
   private void register(ServiceInstance instance) {

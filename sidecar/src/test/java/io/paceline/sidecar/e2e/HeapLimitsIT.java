@@ -258,7 +258,9 @@ final class HeapLimitsIT {
 
   private static void offer(GossipNode node, int services) {
     for (int i = 0; i < services; i++) {
-      node.catalog().register(ServiceInstance.builder(node.name() + i).tags(TAGS).build()).join();
+      node.catalog()
+          .register(ServiceInstance.builder(node.name() + i).port(0).tags(TAGS).build())
+          .join();
     }
   }
 

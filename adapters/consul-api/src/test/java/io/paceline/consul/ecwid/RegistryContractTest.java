@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RegistryContractTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
-  private static final ServiceInstance DB = ServiceInstance.builder("db").build();
+  private static final ServiceInstance DB = ServiceInstance.builder("db").port(0).build();
 
   enum Implementation {
     GOSSIP,

@@ -256,7 +256,11 @@ final class WanEngineTest {
   void imports_are_charged_by_their_decoded_size() {
     NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "west").build();
     ServiceInstance tagged =
-        ServiceInstance.builder("web").node("n").tags(Collections.nCopies(15_000, "a")).build();
+        ServiceInstance.builder("web")
+            .port(0)
+            .node("n")
+            .tags(Collections.nCopies(15_000, "a"))
+            .build();
     Bytes value = EntryCodec.encode(ServiceEntry.of(tagged, node));
     for (int i = 0; i <= WanLimits.TOPICS_HEAP / 2 / (20L * value.size()); i++) {
       west.update(WEB, true, Map.of("n\n" + i, value));
@@ -402,7 +406,7 @@ final class WanEngineTest {
 
   private static ServiceEntry entry(String datacenter, String service, String id) {
     return ServiceEntry.of(
-        ServiceInstance.builder(service).id(id).node("node").build(),
+        ServiceInstance.builder(service).port(0).id(id).node("node").build(),
         NodeEntry.builder("node", "10.0.0.1", datacenter).build());
   }
 

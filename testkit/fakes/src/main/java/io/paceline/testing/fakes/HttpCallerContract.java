@@ -105,7 +105,7 @@ public abstract class HttpCallerContract {
   }
 
   private static ServiceInstance.Builder orders() {
-    return ServiceInstance.builder("orders");
+    return ServiceInstance.builder("orders").port(0);
   }
 
   private String call(String url) throws ExecutionException, InterruptedException {

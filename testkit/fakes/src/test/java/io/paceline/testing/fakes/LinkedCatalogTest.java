@@ -115,7 +115,7 @@ class LinkedCatalogTest {
     world.put("dc2", web(PASSING)).cut("dc2");
     ServiceView before = catalog.lookup("web");
 
-    world.put("dc3", ServiceInstance.builder("db"));
+    world.put("dc3", ServiceInstance.builder("db").port(0));
 
     assertThat(catalog.lookup("web")).isSameAs(before);
   }

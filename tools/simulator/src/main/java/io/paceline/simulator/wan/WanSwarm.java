@@ -291,6 +291,7 @@ public final class WanSwarm implements SeedRun {
       node.command(
           new Command.Register(
               ServiceInstance.builder(any(SERVICES))
+                  .port(0)
                   .id("i" + registrations++)
                   .node(node.name())
                   .build()));

@@ -239,7 +239,8 @@ class CatalogFreshnessTest {
   private static VirtualNode start(VirtualNode node, String... seeds) {
     node.start(List.of(seeds));
     node.command(
-        new Command.Register(ServiceInstance.builder(node.name()).node(node.name()).build()));
+        new Command.Register(
+            ServiceInstance.builder(node.name()).port(0).node(node.name()).build()));
     return node;
   }
 

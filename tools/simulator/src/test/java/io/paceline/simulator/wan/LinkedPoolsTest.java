@@ -57,10 +57,10 @@ final class LinkedPoolsTest {
     pool(WEST, config -> config.exports(List.of("WEB", "api-*", "tag:public")));
     pool(EAST, joining(WEST));
     List.of("web", "web2", "api-1", "private")
-        .forEach(name -> register(ServiceInstance.builder(name)));
-    register(ServiceInstance.builder("db").id("db1").tags("public"));
-    register(ServiceInstance.builder("db").id("db2").tags(WanConfig.EXPORT_TAG));
-    register(ServiceInstance.builder("db").id("db3"));
+        .forEach(name -> register(ServiceInstance.builder(name).port(0)));
+    register(ServiceInstance.builder("db").port(0).id("db1").tags("public"));
+    register(ServiceInstance.builder("db").port(0).id("db2").tags(WanConfig.EXPORT_TAG));
+    register(ServiceInstance.builder("db").port(0).id("db3"));
     run(1);
 
     assertThat(imported()).containsExactly("api-1", "db1", "db2", "web");
@@ -73,7 +73,7 @@ final class LinkedPoolsTest {
   void an_export_for_a_named_datacenter_is_shown_only_there_also_through_transit() {
     pool(WEST, config -> config.exports(List.of("web@EAST", "db@far")));
     register(web("a"));
-    register(ServiceInstance.builder("db"));
+    register(ServiceInstance.builder("db").port(0));
     pool(EAST, joining(WEST));
     federation.network.cut(FAR::has, WEST::has);
     pool(FAR, joining(EAST));
@@ -915,7 +915,7 @@ final class LinkedPoolsTest {
   }
 
   private static ServiceInstance.Builder web(String id) {
-    return ServiceInstance.builder("web").id(id);
+    return ServiceInstance.builder("web").port(0).id(id);
   }
 
   private void register(ServiceInstance.Builder instance) {
