@@ -13,6 +13,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.concurrent.Unloading;
 import io.paceline.consul.Cluster;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.gossip.GossipCluster;
@@ -58,13 +59,18 @@ import org.slf4j.LoggerFactory;
  * leaves nothing behind. The parts are closed in the opposite order, also when the JVM exits.
  *
  * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
- * not keep the JVM alive.
+ * not keep the JVM alive. After {@link #close}, they have ended, and lookups and registrations
+ * throw {@link IllegalStateException}.
  */
 public final class Paceline implements AutoCloseable {
   /** The datacenter unless {@link Builder#datacenter} names another; it is Consul's default. */
   public static final String DEFAULT_DATACENTER = "dc1";
 
   private static final Logger log = LoggerFactory.getLogger(Paceline.class);
+
+  static {
+    Unloading.initializeNetty();
+  }
 
   private final Parts parts = new Parts();
   private final String datacenter;
@@ -107,6 +113,7 @@ public final class Paceline implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       parts.close();
       node.ifPresent(GossipNode::shutdown);
+      SharedThreads.awaitAllIfUnused();
       throw e;
     }
   }
@@ -314,17 +321,18 @@ public final class Paceline implements AutoCloseable {
     consul.ifPresent(ConsulIntegration::leave);
     closeParts();
     node.ifPresent(GossipNode::close);
-    removeShutdownHook();
+    release();
   }
 
   /**
-   * Stops everything at once. Unless {@link #leave} came first, peers detect a failure, and the
-   * registrations stay in Consul until then. Idempotent.
+   * Stops everything without a leave; it blocks until the threads have ended. Unless {@link #leave}
+   * came first, peers detect a failure, and the registrations stay in Consul until then.
+   * Idempotent.
    */
   public void shutdown() {
     closeParts();
     node.ifPresent(GossipNode::shutdown);
-    removeShutdownHook();
+    release();
   }
 
   private void closeParts() {
@@ -335,8 +343,9 @@ public final class Paceline implements AutoCloseable {
     parts.close();
   }
 
-  /** It comes last, so that a signal during the close still waits for the leave. */
-  private void removeShutdownHook() {
+  /** The hook is removed last, so that a signal during the close still waits for the leave. */
+  private void release() {
+    SharedThreads.awaitAllIfUnused();
     try {
       shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
     } catch (IllegalStateException exiting) {
@@ -496,6 +505,38 @@ public final class Paceline implements AutoCloseable {
     /** Changes how Consul is used, and adds the server 127.0.0.1:8500 if there is none. */
     public Builder consul(UnaryOperator<AgentlessConfig.Builder> change) {
       settings.consul.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /**
+     * Takes settings from the agent's environment variables. They replace those of earlier calls,
+     * so call it last. An empty variable counts as absent. Each of these has the prefix {@code
+     * PACELINE_}:
+     *
+     * <ul>
+     *   <li>{@code NODE}, {@code DC}, {@code ADVERTISE};
+     *   <li>gossip: {@code BIND}, {@code JOIN}, {@code KEY_FILE}, {@code DATA_DIR}, {@code
+     *       CLUSTER}, {@code TAG}, {@code PROFILE}, {@code ALLOW}, {@code ALLOW_UNENCRYPTED};
+     *   <li>{@code DNS}, {@code DNS_DOMAIN};
+     *   <li>{@code CONSUL}, {@code CONSUL_REGISTER}, {@code CONSUL_TOKEN_FILE}, {@code
+     *       CONSUL_CA_FILE}, {@code CONSUL_CERT_FILE}, {@code CONSUL_KEY_FILE}, {@code
+     *       CONSUL_TLS_SERVER_NAME}.
+     * </ul>
+     *
+     * <p>Consul's token may also be in {@code CONSUL_HTTP_TOKEN_FILE} or {@code CONSUL_HTTP_TOKEN}.
+     * A setting without a variable keeps this builder's default, not the agent's.
+     *
+     * @throws IllegalArgumentException naming a variable that is invalid, or that has the prefix
+     *     but is not read, such as {@code PACELINE_HTTP}
+     * @throws IOException if Consul's token file or a TLS file cannot be used
+     */
+    public Builder environment() throws IOException {
+      return environment(System.getenv());
+    }
+
+    /** Like {@link #environment()}, with these variables instead of the process's. */
+    public Builder environment(Map<String, String> variables) throws IOException {
+      Variables.read(variables, settings);
       return this;
     }
 

@@ -86,6 +86,7 @@ public interface ServiceCatalog {
    *
    * @return completes when this catalog shows the answer, after a second at most; at once if no
    *     answer is expected. Never fails
+   * @throws IllegalStateException if the catalog is closed; so do lookups and choosers
    */
   default CompletableFuture<Void> load(String service) {
     return Futures.DONE;

@@ -1,10 +1,10 @@
 package io.paceline.concurrent;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
 
   /** A listener may block, and must not hold up the callers of {@link #flush} for long. */
-  private static final long FLUSH_MILLIS_MAX = 500;
+  private static final Duration FLUSH_MAX = Duration.ofMillis(500);
 
   private final String listener;
   private final Runnable task;
@@ -40,14 +40,15 @@ public final class CoalescedTask {
   private volatile boolean closed;
 
   /**
-   * A task that waits for its first wake-up.
+   * A task that waits for its first wake-up. It runs with the caller's context class loader.
    *
    * @param listener its name in the log, such as "a membership listener"
    * @param task calls the listener through {@link #call}
    */
   public CoalescedTask(String listener, Runnable task, Executor executor) {
     this.listener = listener;
-    this.task = LoggedTask.of(task);
+    ContextLoader subscriber = ContextLoader.capture();
+    this.task = LoggedTask.of(() -> subscriber.run(task));
     this.executor = Objects.requireNonNull(executor, "executor");
   }
 
@@ -72,7 +73,7 @@ public final class CoalescedTask {
       return earlier;
     }
     wake(); // the present run may have begun before the last change
-    return mine.completeOnTimeout(null, FLUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
   }
 
   /** Calls the listener from within the task, unless closed. What the listener throws is logged. */

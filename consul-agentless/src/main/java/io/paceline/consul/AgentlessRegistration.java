@@ -1,7 +1,6 @@
 package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
@@ -323,7 +322,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     OwnedThreads.daemon(
             "paceline-consul-leave", () -> left.completeAsync(this::tryLeave, Runnable::run))
         .start();
-    boolean out = left.completeOnTimeout(false, LEAVE_MAX.toMillis(), MILLISECONDS).join();
+    boolean out = SharedThreads.completeAfter(LEAVE_MAX, left, false).join();
     new Cancellation().sleep(Math.min(drain.toNanos(), end - servers.nanoTime()));
     return out;
   }

@@ -65,6 +65,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> load(String service) {
+    publisher.watches().requireOpen();
     return followers.load(service);
   }
 
@@ -113,7 +114,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return servers;
   }
 
-  /** Stops following; the last snapshot can still be read. */
+  /** Stops following. Lookups are then rejected, but the last snapshot can still be read. */
   @Override
   public void close() {
     followers.close();

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
@@ -13,6 +14,7 @@ import java.util.List;
  */
 public final class ConsulServers implements AutoCloseable {
   private final ServerGroup group;
+  private final SharedThreads.Lease sharedThreads = SharedThreads.lease();
 
   ConsulServers(ServerGroup group) {
     this.group = group;
@@ -51,5 +53,6 @@ public final class ConsulServers implements AutoCloseable {
   @Override
   public void close() {
     group.close();
+    sharedThreads.close();
   }
 }

@@ -44,7 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -132,9 +131,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     this.namesLoaded =
         !showsGossip
             ? Futures.DONE
-            : nameList
-                .firstResponse()
-                .completeOnTimeout(null, LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+            : SharedThreads.completeAfter(LOAD_WAIT, nameList.firstResponse(), null)
                 .thenCompose(read -> afterMerge(this::merge));
   }
 

@@ -147,7 +147,8 @@ public final class DnsServer implements AutoCloseable {
     if (!config.updates().keys().isEmpty() && (registry == null || config.node().isEmpty())) {
       throw new IllegalArgumentException("update keys need a registry and the name of its node");
     }
-    DnsServer server = new DnsServer(config, catalog, registry, transport);
+    DnsServer server =
+        OwnedThreads.startAside(() -> new DnsServer(config, catalog, registry, transport));
     log.info(
         "Serving DNS on {} for {}",
         NetUtil.toSocketAddressString(server.address()),

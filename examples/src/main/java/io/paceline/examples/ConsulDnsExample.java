@@ -1,49 +1,28 @@
 package io.paceline.examples;
 
-import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.ConsulCatalog;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.dns.DnsServer;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
-import java.io.IOException;
-import java.net.InetAddress;
+import io.paceline.Paceline;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
 
-/** All three libraries: the DNS server works with gossip's catalog and with Consul's. */
+/** One DNS server answers for a local service and for one that only Consul has. */
 public final class ConsulDnsExample {
   private ConsulDnsExample() {}
 
   /**
-   * Resolves one service of each catalog, and prints its ports.
+   * Resolves both services, and prints their ports.
    *
    * @param args the HTTP addresses of Consul's servers
    */
-  public static void main(String[] args) throws IOException {
-    try (GossipNode node =
-        GossipNode.start(GossipConfig.lan("web-1").bind("127.0.0.1", 0).build())) {
-      node.catalog().register(ServiceInstance.builder("web").port(8080).build()).join();
-      resolve(node.catalog(), "web.service.consul");
-    }
-    try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(args));
-        ConsulCatalog catalog =
-            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("db").build())) {
-      catalog.ready().join();
-      resolve(catalog, "db.service.consul");
-    }
-  }
-
-  private static void resolve(ServiceCatalog catalog, String name) throws IOException {
-    DnsConfig config =
-        DnsConfig.builder()
-            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .build();
-    try (DnsServer server = DnsServer.start(config, catalog)) {
-      System.out.println(name + " " + new SrvQuery(server.address(), name).ports());
+  public static void main(String[] args) throws Exception {
+    try (Paceline paceline = Paceline.builder().bind("127.0.0.1:0").dns(0).consul(args).start()) {
+      paceline.register("web", 8080);
+      InetSocketAddress dns = paceline.dns().orElseThrow().address();
+      for (String service : List.of("web", "db")) {
+        paceline.service(service).await(Duration.ofMinutes(1));
+        String name = service + ".service.consul";
+        System.out.println(name + " " + new SrvQuery(dns, name).ports());
+      }
     }
   }
 }

@@ -24,6 +24,7 @@ public final class ConsulExample {
 
     AgentlessRegistration registration =
         AgentlessRegistration.start(servers, RegistrationConfig.of("web-1", "10.0.0.5"));
+    Runtime.getRuntime().addShutdownHook(new Thread(registration::onInterrupt)); // for SIGTERM
     registration.register(ServiceInstance.builder("web").port(8080).tags("v2").build());
 
     ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
@@ -53,6 +54,7 @@ public final class ConsulExample {
                 .lanPoolNode(pooled.localMember().tags().getOrDefault("id", ""))
                 .build());
     // endregion
+    Runtime.getRuntime().addShutdownHook(new Thread(onItsOwnNode::onInterrupt));
     onItsOwnNode.register(ServiceInstance.builder("web").port(8080).build());
   }
 }

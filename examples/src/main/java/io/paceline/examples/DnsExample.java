@@ -1,11 +1,9 @@
 package io.paceline.examples;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 
 /** A member that serves DNS to the other processes on its host until it receives a signal. */
 public final class DnsExample {
@@ -17,9 +15,9 @@ public final class DnsExample {
    * @param args seeds, {@code HOST} or {@code HOST:PORT}
    */
   public static void main(String[] args) throws Exception {
-    try (GossipNode node = GossipNode.start(GossipConfig.lan("dns-1").seeds(args).build())) {
-      node.catalog().register(ServiceInstance.builder("web").port(8080).build()).join();
-      ServiceCatalog catalog = node.catalog();
+    try (Paceline paceline = Paceline.builder().join(args).start()) {
+      paceline.register("web", 8080);
+      ServiceCatalog catalog = paceline.catalog();
       // region dns
       DnsConfig config = DnsConfig.builder().domain("consul.").datacenter("dc1").build();
       try (DnsServer server = DnsServer.start(config, catalog)) {

@@ -2,12 +2,12 @@ package io.paceline.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
@@ -20,7 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
 
 /**
@@ -36,35 +37,37 @@ public final class JavaExample {
    * @param args a directory for the node's state, then seeds; without seeds it is a cluster of one
    */
   public static void main(String[] args) throws Exception {
-    List<String> seeds = List.of(args).subList(1, args.length);
-    try (GossipNode node = start(Path.of(args[0]), seeds)) {
+    String[] seeds = Arrays.copyOfRange(args, 1, args.length);
+    try (Paceline paceline = start(Path.of(args[0]), seeds)) {
+      GossipNode node = paceline.node();
       Subscription listener = members(node);
       events(node);
       queries(node);
       tags(node);
-      Subscription watch = watch(node);
-      checks(node);
+      Subscription watch = watch(paceline);
+      checks(paceline);
       rotate(node);
       watch.close();
       listener.close();
     }
   }
 
-  private static GossipNode start(Path directory, List<String> seeds) throws IOException {
-    byte[] key = new byte[32];
-    new SecureRandom().nextBytes(key);
+  private static Paceline start(Path directory, String[] seeds) throws IOException {
+    byte[] secret = new byte[32];
+    new SecureRandom().nextBytes(secret);
+    String key = Base64.getEncoder().encodeToString(secret);
     // region start
-    GossipConfig config =
-        GossipConfig.lan("orders-1")
-            .bind("0.0.0.0", 7946) // or one address of this host; port 0 takes any free one
-            .seeds(seeds) // HOST or HOST:PORT; names are resolved repeatedly
-            .key(key) // 16, 24 or 32 bytes, the same at each member
-            .tag("role", "orders")
-            .dataDirectory(directory) // services, known peers and keys survive a restart
-            .build();
-    GossipNode node = GossipNode.start(config);
+    Paceline paceline =
+        Paceline.builder()
+            .name("orders-1")
+            .join(seeds)
+            .key(key)
+            .dataDirectory(directory)
+            .gossip(gossip -> gossip.tag("role", "orders"))
+            .dns(dns -> dns.domain("shop.internal"))
+            .start();
     // endregion
-    return node;
+    return paceline;
   }
 
   private static Subscription members(GossipNode node) {
@@ -113,10 +116,11 @@ public final class JavaExample {
     // endregion
   }
 
-  private static Subscription watch(GossipNode node) {
+  private static Subscription watch(Paceline paceline) {
     // region watch
     Subscription watch =
-        node.catalog()
+        paceline
+            .catalog()
             .watch(
                 "orders",
                 event -> {
@@ -130,14 +134,14 @@ public final class JavaExample {
     return watch;
   }
 
-  private static void checks(GossipNode node) {
+  private static void checks(Paceline paceline) {
     // region checks
     ServiceInstance orders = ServiceInstance.builder("orders").port(8080).build();
     HealthCheck http = HealthCheck.http("http://127.0.0.1:8080/healthz").build();
     HealthCheck ttl = HealthCheck.ttl(Duration.ofSeconds(30)).build();
-    node.catalog().register(orders, List.of(http, ttl)).join();
+    paceline.register(orders, http, ttl);
 
-    node.catalog().report("orders", "ttl", CheckResult.passing("42 orders done")).join();
+    paceline.registry().report("orders", "ttl", CheckResult.passing("42 orders done")).join();
     // endregion
   }
 

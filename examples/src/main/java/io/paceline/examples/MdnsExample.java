@@ -1,9 +1,8 @@
 package io.paceline.examples;
 
-import io.paceline.catalog.ServiceInstance;
+import io.paceline.Paceline;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.net.InetAddress;
 import java.util.List;
@@ -13,9 +12,9 @@ public final class MdnsExample {
   private MdnsExample() {}
 
   public static void main(String[] args) throws Exception {
-    try (GossipNode node = GossipNode.start(GossipConfig.lan("orders-1").build())) {
-      node.catalog().register(ServiceInstance.builder("web").port(8080).build()).join();
-      run(node);
+    try (Paceline paceline = Paceline.builder().start()) {
+      paceline.register("web", 8080);
+      run(paceline.node());
     }
   }
 

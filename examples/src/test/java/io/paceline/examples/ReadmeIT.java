@@ -41,7 +41,7 @@ class ReadmeIT {
       first.type("paceline register").awaitExit(0);
 
       assertThat(second.type("EmbedExample FIRST-HOST").awaitExit(0))
-          .contains("joined through", "web is at " + FIRST_HOST + ":8080");
+          .contains("joined through", "web is at http://" + FIRST_HOST + ":8080");
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> second.type("-p 8600").awaitExit(0).contains("8080 first.node.dc1.consul."));

@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.collect.OrderedMap;
+import io.paceline.concurrent.Unloading;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
@@ -53,6 +54,10 @@ import java.util.function.Predicate;
 public abstract class GossipConfig {
   /** The port of memberlist and Serf. */
   public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
+
+  static {
+    Unloading.initializeNetty();
+  }
 
   GossipConfig() {}
 

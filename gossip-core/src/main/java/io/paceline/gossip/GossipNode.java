@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.gossip.cluster.Member;
@@ -85,6 +86,7 @@ public final class GossipNode implements AutoCloseable {
   private final AddressMonitor addresses;
   private final RequestRules rules;
   private final AnnouncedTags announcedTags;
+  private final SharedThreads.Lease sharedThreads;
 
   private final List<Command.LastPeer> lastPeers;
 
@@ -141,6 +143,7 @@ public final class GossipNode implements AutoCloseable {
       driver.close();
       throw e;
     }
+    this.sharedThreads = SharedThreads.lease();
   }
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
@@ -178,7 +181,7 @@ public final class GossipNode implements AutoCloseable {
     config.requireReachableSeeds();
     NodeStore store = NodeStore.open(config.name(), config.dataDirectory());
     try {
-      return new GossipNode(config, store);
+      return OwnedThreads.startAside(() -> new GossipNode(config, store));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -262,7 +265,7 @@ public final class GossipNode implements AutoCloseable {
     return Members.find(members(), name);
   }
 
-  /** The shared service catalog. */
+  /** The shared service catalog. Once the node is closed, it rejects lookups. */
   public GossipCatalog catalog() {
     return catalog;
   }
@@ -466,13 +469,11 @@ public final class GossipNode implements AutoCloseable {
         "restart grace",
         grace,
         "be from 1s to 1m");
-    long delayNanos = 3 * config.tuning().gossipInterval().toNanos();
+    Duration delay = config.tuning().gossipInterval().multipliedBy(3);
     return announcedTags
         .setRestarting(grace)
-        .thenRunAsync(
-            () -> {},
-            CompletableFuture.delayedExecutor(
-                delayNanos, TimeUnit.NANOSECONDS, SharedThreads.EXECUTOR));
+        .thenCompose(
+            set -> SharedThreads.completeAfter(delay, new CompletableFuture<Void>(), null));
   }
 
   /**
@@ -507,6 +508,7 @@ public final class GossipNode implements AutoCloseable {
           driver.close();
           events.close();
           store.close();
+          sharedThreads.close();
         });
   }
 
@@ -545,7 +547,7 @@ public final class GossipNode implements AutoCloseable {
   /** The event loop can wait neither for its own broadcasts nor for its own end. */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {
-      new Thread(task, "paceline-" + config.name() + "-closer").start();
+      OwnedThreads.daemon("paceline-" + config.name() + "-closer", task).start();
     } else {
       task.run();
     }

@@ -239,10 +239,12 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void the_catalog_of_a_stopped_node_denies_nothing() throws IOException {
+  void a_stopped_node_rejects_lookups_and_its_last_snapshot_denies_nothing() throws IOException {
     GossipNode node = start("a", Optional.empty());
     node.shutdown();
-    assertThat(node.catalog().lookup("web").freshness().isStale()).isTrue();
+    assertThatThrownBy(() -> node.catalog().lookup("web"))
+        .isInstanceOf(IllegalStateException.class);
+    assertThat(node.catalog().snapshot().service("web").freshness().isStale()).isTrue();
   }
 
   @Test

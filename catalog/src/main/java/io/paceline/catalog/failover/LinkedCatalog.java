@@ -14,13 +14,13 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.SharedThreads;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // both sources replace their state only when it changes
 public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
-  private static final long LOAD_MILLIS = 1_000;
+  private static final Duration LOAD_MAX = Duration.ofSeconds(1);
 
   private final ServiceCatalog local;
   private final RemoteCatalogs remotes;
@@ -92,13 +92,14 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> load(String service) {
+    watches.requireOpen();
     CompletableFuture<Void> here = local.load(service);
     if (here.isDone()) {
       return remotes.importService(service);
     }
     // A member that has not joined yet does not know whether its pool has gateways.
     CompletableFuture<Void> both = here.thenCompose(loaded -> remotes.importService(service));
-    return both.completeOnTimeout(null, LOAD_MILLIS, TimeUnit.MILLISECONDS)
+    return SharedThreads.completeAfter(LOAD_MAX, both, null)
         .thenApplyAsync(loaded -> null, SharedThreads.EXECUTOR);
   }
 

@@ -13,6 +13,7 @@ import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.ContextLoader;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.validation.DisplayText;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -199,11 +199,13 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   public Subscription watchNodeChecks(Runnable listener, Executor executor) {
     requireNonNull(listener, "listener");
     requireNonNull(executor, "executor");
+    ContextLoader subscriber = ContextLoader.capture();
+    Runnable call = () -> subscriber.run(listener);
     // from a shared thread, so that a direct executor blocks neither the registry nor its owner
     Runnable notify =
         () ->
             Futures.logFailure(
-                published.thenRunAsync(() -> executor.execute(listener), SharedThreads.EXECUTOR));
+                published.thenRunAsync(() -> executor.execute(call), SharedThreads.EXECUTOR));
     nodeWatchers.add(notify);
     return () -> nodeWatchers.remove(notify);
   }
@@ -575,8 +577,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     // The checks get their exact deadlines and last outputs. This also overwrites a batch that is
     // being stored: its callers get an error, so it must not be there after a restart.
     if (resultsUnstored || writing || !state.checks().isEmpty()) {
-      store(state)
-          .orTimeout(STORE_AT_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
+      SharedThreads.failAfter(STORE_AT_CLOSE, store(state))
           .exceptionally(
               failure -> {
                 LOG.warn("could not store the last results of checks", Futures.unwrap(failure));

@@ -43,7 +43,12 @@ record LocalService(
   /** A node without checks. */
   static LocalService node() {
     return new LocalService(
-        NODE, ServiceInstance.builder("node").port(0).build(), List.of(), Optional.empty(), false, false);
+        NODE,
+        ServiceInstance.builder("node").port(0).build(),
+        List.of(),
+        Optional.empty(),
+        false,
+        false);
   }
 
   boolean isNode() {

@@ -116,6 +116,17 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     return watch;
   }
 
+  /**
+   * For a lookup: a closed catalog would return its last instances indefinitely.
+   *
+   * @throws IllegalStateException if this is closed
+   */
+  public void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the catalog is closed");
+    }
+  }
+
   /** Closes every watch, and ends every wait for {@link #ready}. */
   @Override
   public void close() {

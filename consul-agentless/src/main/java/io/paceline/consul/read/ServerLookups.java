@@ -196,8 +196,7 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
       result.completeExceptionally(
           new ConsulException(Kind.RATE_LIMITED, QUEUED_MAX + " lookups are waiting"));
     }
-    return result
-        .orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+    return SharedThreads.failAfter(TIMEOUT, result)
         .whenCompleteAsync(
             (value, failure) -> {
               if (failure != null) {

@@ -1,6 +1,7 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.concurrent.Unloading;
 import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
 import java.net.InetAddress;
@@ -22,6 +23,10 @@ public abstract class DnsConfig {
 
   /** The longest domain that leaves room for the target of an IPv6 address below it. */
   private static final int ZONE_BYTES_MAX = 128;
+
+  static {
+    Unloading.initializeNetty();
+  }
 
   DnsConfig() {}
 

@@ -140,6 +140,13 @@ final class SilentJmdns implements AutoCloseable {
     @Override
     public void startCanceler() {}
 
+    /** JmDNS would start both timers, of which one is no daemon, only to cancel them. */
+    @Override
+    public void cancelTimer() {}
+
+    @Override
+    public void cancelStateTimer() {}
+
     @Override
     public boolean waitForCanceled(long timeout) {
       return true;

@@ -2,6 +2,7 @@ package io.paceline.dns.server;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
+import io.paceline.concurrent.Unloading;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.slf4j.Logger;
@@ -31,7 +32,9 @@ final class LinuxCalls {
   private static final int SCHED_OTHER = 0;
   private static final long SHORTEST_SLICE_NANOS = 100_000;
 
-  private static final boolean ARE_AVAILABLE = (IS_X86_64 || IS_AARCH64) && bind();
+  /** JNA's cleaner thread would keep the class loader of an undeployed application (ADR 103). */
+  private static final boolean ARE_AVAILABLE =
+      (IS_X86_64 || IS_AARCH64) && !Unloading.isPossible() && bind();
 
   private LinuxCalls() {}
 

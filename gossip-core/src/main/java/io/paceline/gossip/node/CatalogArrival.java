@@ -4,9 +4,8 @@ import io.paceline.catalog.Freshness;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.CatalogFreshness;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +16,7 @@ import org.slf4j.LoggerFactory;
 final class CatalogArrival {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogArrival.class);
 
-  private static final Executor AFTER_A_SECOND =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, SharedThreads.EXECUTOR);
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private Freshness freshness = Freshness.CURRENT;
   private CompletableFuture<Void> waiting = Futures.DONE;
@@ -29,7 +27,7 @@ final class CatalogArrival {
       return Futures.DONE;
     }
     if (waiting.isDone()) {
-      waiting = CompletableFuture.runAsync(() -> {}, AFTER_A_SECOND);
+      waiting = SharedThreads.completeAfter(WAIT_MAX, new CompletableFuture<>(), null);
     }
     return waiting.copy();
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.ContextLoader;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Query;
@@ -108,6 +109,7 @@ public final class NodeQueries {
     private final String name;
     private final QueryHandler handler;
     private final Executor executor;
+    private final ContextLoader subscriber = ContextLoader.capture();
     private final Semaphore room = new Semaphore(HANDLED_AT_ONCE_MAX);
 
     Dispatcher(String name, QueryHandler handler, Executor executor) {
@@ -132,7 +134,7 @@ public final class NodeQueries {
 
     private void handle(Query query) {
       try {
-        handler.onQuery(query);
+        subscriber.run(() -> handler.onQuery(query));
       } catch (RuntimeException | Error e) {
         LOG.error("handler of query {} failed; it keeps receiving queries", name, e);
       } finally {

@@ -5,6 +5,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.wan.Wan;
 import io.paceline.validation.Names;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -81,7 +82,7 @@ final class ImportedNames {
     CompletableFuture<Void> created = new CompletableFuture<>();
     CompletableFuture<Void> response = waiting.putIfAbsent(name, created);
     if (response == null) {
-      response = created.completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      response = SharedThreads.completeAfter(Duration.ofMillis(WAIT_MILLIS), created, null);
       response.thenRun(() -> waiting.remove(name, created));
     }
     if (!isPending.test(name)) { // it has arrived meanwhile

@@ -1,0 +1,233 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a program sees of the builder and of the calls that most programs need. */
+class EntryPointTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @TempDir Path directory;
+
+  @Test
+  void first_lookup_after_the_start_finds_what_was_registered_before() throws Exception {
+    try (Paceline owner = member().start()) {
+      owner.register("web", 8080);
+      for (int i = 0; i < 10; i++) {
+        try (Paceline caller =
+            member().join("127.0.0.1:" + owner.node().address().getPort()).start()) {
+          assertThat(caller.catalog().ready()).succeedsWithin(PATIENCE);
+          assertThat(caller.service("web").await(Duration.ZERO).uri("http"))
+              .hasToString("http://127.0.0.1:8080/");
+          caller.node().leave(); // later callers need not wait for its catalog
+          await().atMost(PATIENCE).until(() -> !isUp(owner, caller.name()));
+        }
+      }
+    }
+  }
+
+  private static boolean isUp(Paceline observer, String name) {
+    return observer.catalog().snapshot().node(name).isPresent();
+  }
+
+  @Test
+  void await_returns_an_instance_that_turns_healthy_and_says_why_there_was_none() throws Exception {
+    try (Paceline paceline = member().start()) {
+      ServiceChooser web = paceline.service("web");
+      assertThatThrownBy(() -> web.await(Duration.ofMillis(1)))
+          .isInstanceOf(TimeoutException.class)
+          .hasMessageContaining("no service web");
+
+      paceline.register(
+          ServiceInstance.builder("web").address("::1").port(80).build(),
+          HealthCheck.ttl(Duration.ofHours(1)).build());
+      assertThatThrownBy(() -> web.await(Duration.ZERO)).hasMessageContaining("no healthy");
+
+      paceline.registry().report("web", "ttl", CheckResult.PASSING);
+      ServiceEntry entry = web.await(PATIENCE);
+      assertThat(entry.uri("https").resolve("cart")).hasToString("https://[::1]:80/cart");
+      assertThat(entry.socketAddress()).hasToString("/[0:0:0:0:0:0:0:1]:80");
+    }
+  }
+
+  @Test
+  void forgotten_port_is_an_error() throws IOException {
+    assertThatIllegalArgumentException()
+        .isThrownBy(ServiceInstance.builder("web")::build)
+        .withMessageContaining("port");
+    try (Paceline paceline = member().start()) {
+      assertThatIllegalArgumentException().isThrownBy(() -> paceline.register("web", 0));
+      assertThat(paceline.registry().registrations()).isEmpty();
+    }
+  }
+
+  @Test
+  void closed_member_rejects_lookups_with_and_without_gossip() throws IOException {
+    for (Paceline.Builder builder :
+        List.of(member(), member().consul("127.0.0.1:1"), consulAlone())) {
+      Paceline paceline = builder.start();
+      ServiceChooser web = paceline.service("web");
+      paceline.shutdown();
+      assertThatIllegalStateException().isThrownBy(() -> paceline.catalog().lookup("web"));
+      assertThatIllegalStateException().isThrownBy(web::choose);
+      assertThatIllegalStateException().isThrownBy(() -> paceline.register("web", 80));
+    }
+  }
+
+  @Test
+  void key_opens_gossip_to_other_hosts() throws IOException {
+    assertThat(gossipOf(Paceline.builder()).bind().getAddress().isLoopbackAddress()).isTrue();
+    Paceline.Builder keyed =
+        Paceline.builder().key(Base64.getEncoder().encodeToString(new byte[32]));
+    assertThat(gossipOf(keyed).bind().getAddress().isAnyLocalAddress()).isTrue();
+  }
+
+  private static GossipConfig gossipOf(Paceline.Builder builder) throws IOException {
+    CompletableFuture<GossipConfig> config = new CompletableFuture<>();
+    builder
+        .gossip(
+            gossip -> {
+              config.complete(gossip.build());
+              return gossip;
+            })
+        .validate();
+    return config.join();
+  }
+
+  @Test
+  void only_the_default_port_gives_way_to_a_free_one() throws IOException {
+    try (Paceline first = Paceline.builder().prepare();
+        Paceline second = Paceline.builder().prepare()) {
+      assertThat(second.node().address()).isNotEqualTo(first.node().address());
+      assertThat(second.name()).isNotEqualTo(first.name());
+      int taken = first.node().address().getPort();
+      assertThatThrownBy(Paceline.builder().bind("127.0.0.1:" + taken)::prepare)
+          .isInstanceOf(BindException.class);
+      assertThatThrownBy(Paceline.builder().gossip(own -> own.bind("127.0.0.1", taken))::prepare)
+          .isInstanceOf(BindException.class);
+    }
+  }
+
+  @Test
+  void default_name_survives_a_restart_with_a_data_directory() throws IOException {
+    String name;
+    try (Paceline paceline = member().dataDirectory(directory).start()) {
+      name = paceline.name();
+    }
+    try (Paceline again = member().dataDirectory(directory).start()) {
+      assertThat(again.name()).isEqualTo(name);
+    }
+  }
+
+  @Test
+  void consul_alone_rejects_what_needs_gossip() throws IOException {
+    assertThatIllegalArgumentException()
+        .isThrownBy(consulAlone().dataDirectory(directory)::start)
+        .withMessageContaining("needs gossip");
+    try (Paceline paceline = consulAlone().prepare()) {
+      assertThatIllegalStateException().isThrownBy(paceline::node);
+    }
+  }
+
+  @Test
+  @Interop
+  void consul_alone_gets_services_and_their_health_until_the_close() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      try (Paceline paceline = Paceline.builder().name("a").consul(consul.http()).start()) {
+        paceline.register(
+            ServiceInstance.builder("web").port(8080).build(),
+            HealthCheck.ttl(Duration.ofHours(1)).build());
+        await().atMost(PATIENCE).until(() -> consul.get("/v1/health/service/web").contains("8080"));
+        assertThat(consul.get("/v1/health/service/web?passing")).doesNotContain("8080");
+
+        paceline.registry().report("web", "ttl", CheckResult.PASSING).join();
+        await()
+            .atMost(PATIENCE)
+            .until(() -> consul.get("/v1/health/service/web?passing").contains("8080"));
+        assertThat(paceline.service("web").await(PATIENCE).uri("http"))
+            .hasToString("http://127.0.0.1:8080/");
+      }
+      assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
+    }
+  }
+
+  @Test
+  void variable_that_the_library_cannot_honour_is_an_error() throws IOException {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Paceline.builder().environment(Map.of("PACELINE_HTTP", ":8500")))
+        .withMessageContaining("PACELINE_HTTP");
+    Map<String, String> ofKubernetes =
+        Map.of("PACELINE_SERVICE_HOST", "10.0.0.1", "PACELINE_DNS_PORT_53_UDP_PROTO", "udp");
+    Paceline.builder().environment(ofKubernetes).validate();
+  }
+
+  @Test
+  void listeners_run_with_the_context_class_loader_of_their_subscriber() throws IOException {
+    try (Paceline paceline = member().start()) {
+      ClassLoader own = new ClassLoader() {};
+      List<CompletableFuture<Optional<ClassLoader>>> seen =
+          Stream.<Consumer<Runnable>>of(
+                  call -> paceline.catalog().watch("web", event -> call.run()),
+                  call -> paceline.catalog().watchAll(snapshot -> call.run()),
+                  call -> paceline.node().listen(event -> call.run()),
+                  call -> paceline.node().handleQuery("q", query -> call.run()))
+              .map(subscribe -> loaderOfListener(own, subscribe))
+              .toList();
+      paceline.node().query(QueryRequest.builder("q").build());
+      assertThat(seen)
+          .allSatisfy(one -> assertThat(one).succeedsWithin(PATIENCE).isEqualTo(Optional.of(own)));
+    }
+  }
+
+  private static CompletableFuture<Optional<ClassLoader>> loaderOfListener(
+      ClassLoader subscribers, Consumer<Runnable> subscribe) {
+    CompletableFuture<Optional<ClassLoader>> seen = new CompletableFuture<>();
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    Thread.currentThread().setContextClassLoader(subscribers);
+    try {
+      subscribe.accept(
+          () -> seen.complete(Optional.ofNullable(Thread.currentThread().getContextClassLoader())));
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
+    return seen;
+  }
+
+  private static Paceline.Builder member() {
+    return Paceline.builder()
+        .bind("127.0.0.1:0")
+        .gossip(gossip -> gossip.tuning(GossipTuning.local().build()).leaveTimeout(Duration.ZERO));
+  }
+
+  private static Paceline.Builder consulAlone() {
+    return Paceline.builder().consul("127.0.0.1:1");
+  }
+}
