@@ -23,7 +23,8 @@ public abstract class NodeEntry {
         .datacenter(datacenter)
         .meta(Map.of())
         .taggedAddresses(Map.of())
-        .checks(List.of());
+        .checks(List.of())
+        .crashed(false);
   }
 
   /** A builder initialized from this node. */
@@ -50,6 +51,12 @@ public abstract class NodeEntry {
   /** The checks of an external node. The checks of other nodes are only in their instances. */
   public abstract List<CheckReport> checks();
 
+  /**
+   * Whether it is a member with evidence of a crash, which is not declared dead yet. Its instances
+   * are omitted, and their services are stale.
+   */
+  public abstract boolean crashed();
+
   /** Builds a node. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
@@ -68,6 +75,9 @@ public abstract class NodeEntry {
 
     /** Further addresses by tag; none by default. */
     public abstract Builder taggedAddresses(Map<String, String> value);
+
+    /** See {@link NodeEntry#crashed()}; false by default. */
+    public abstract Builder crashed(boolean value);
 
     /** The checks that a catalog shows for an external node; none by default. */
     public abstract Builder checks(List<CheckReport> value);

@@ -17,6 +17,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.ConsulLanPool;
 import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wan.WanConfig;
@@ -78,6 +79,7 @@ public abstract class GossipConfig {
         .accept(JoinPolicy.ALL.accept())
         .merge(JoinPolicy.ALL.merge())
         .compression(true)
+        .agent(false)
         .checkTargets(address -> true)
         .serviceValidator(instance -> {})
         .wan(WanConfig.builder().build());
@@ -142,6 +144,9 @@ public abstract class GossipConfig {
 
   /** Whether outgoing messages are compressed; peers accept both forms. */
   public abstract boolean compression();
+
+  /** Whether the node's services run in other processes; see {@link Builder#agent}. */
+  public abstract boolean agent();
 
   /** Where the node stores state across restarts; if absent, nothing is stored. */
   public abstract Optional<Path> dataDirectory();
@@ -219,6 +224,10 @@ public abstract class GossipConfig {
                 .map(pool -> pool.announced(name(), own))
                 .orElse(own));
     all.putAll(LanPool.tags(wan(), wanPort));
+    all.remove(CatalogProtocol.AGENT_TAG);
+    if (agent()) {
+      all.put(CatalogProtocol.AGENT_TAG, "1");
+    }
     return requireTags(all);
   }
 
@@ -507,6 +516,13 @@ public abstract class GossipConfig {
 
     /** Whether to compress outgoing messages. Default: true, as in memberlist. */
     public abstract Builder compression(boolean value);
+
+    /**
+     * Whether the node's services run in other processes, and so outlive this one. Its peers then
+     * keep them until they declare it dead, so that a quick restart leaves no gap. Default: false,
+     * and peers hide them within milliseconds after this process has died.
+     */
+    public abstract Builder agent(boolean value);
 
     /** The directory for state that survives a restart, created if necessary. Default: none. */
     public abstract Builder dataDirectory(Path value);

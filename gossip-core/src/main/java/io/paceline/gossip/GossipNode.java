@@ -494,9 +494,10 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Stops immediately (Serf: {@code Shutdown}). Peers detect a failure unless {@link #leave} came
-   * first or the node restarts in time. Idempotent. The node's threads have ended when it returns,
-   * unless a join hook called it: then the node stops in the background.
+   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers take it for
+   * a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
+   * threads have ended when it returns, unless a join hook called it: then the node stops in the
+   * background.
    */
   public void shutdown() {
     offLoop(

@@ -208,7 +208,10 @@ public final class MemberServiceCatalog implements ServiceCatalog {
   }
 
   private static Optional<ServiceEntry> entry(Member member, CatalogSnapshot catalog) {
-    boolean shown = member.status().isUp() && member.tags().containsKey(CatalogProtocol.TAG);
+    boolean shown =
+        member.status().isUp()
+            && !member.crashed()
+            && member.tags().containsKey(CatalogProtocol.TAG);
     return catalog
         .node(member.name())
         .filter(node -> shown && node.name().equals(member.name()))

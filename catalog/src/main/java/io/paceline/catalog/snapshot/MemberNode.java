@@ -1,5 +1,6 @@
 package io.paceline.catalog.snapshot;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import java.util.Map;
@@ -35,6 +36,11 @@ public final class MemberNode {
     return isMember(member)
         && registrant(inConsul).filter(member.name()::equals).isPresent()
         && member.address().equals(inConsul.address());
+  }
+
+  /** Whether a node of any catalog is that of a member which gossip's catalog shows as crashed. */
+  public static boolean hasCrashed(NodeEntry node, CatalogSnapshot gossip) {
+    return gossip.node(registrant(node).orElse(node.name())).filter(NodeEntry::crashed).isPresent();
   }
 
   /** Whether the instance stands for a member. Paceline's own lists of all services omit these. */

@@ -71,7 +71,7 @@ public final class GossipCluster implements Cluster {
   private static ClusterMember snapshot(Member member) {
     Status status =
         switch (member.status()) {
-          case ALIVE, LEAVING -> Status.ALIVE;
+          case ALIVE, LEAVING -> member.crashed() ? Status.FAILED : Status.ALIVE;
           case FAILED -> Status.FAILED;
           case LEFT -> Status.LEFT;
         };

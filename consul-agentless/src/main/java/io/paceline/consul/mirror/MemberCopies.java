@@ -4,6 +4,9 @@ import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
@@ -68,10 +71,22 @@ public final class MemberCopies {
         .anyMatch(entry -> isMember(entry.node().name(), MemberCopies::registers));
   }
 
-  /** A member that suspects its own network does not know which peers have failed. */
+  /**
+   * How certain the omission of the outdated copies in Consul's view is. A member that has crashed
+   * may yet refute that, so gossip has its services as stale.
+   */
+  public Freshness freshnessOfOmissions(ServiceView copies) {
+    boolean crashed = copies.entries().stream().anyMatch(copy -> originOf(copy).member().flatMap(gossip::node).filter(NodeEntry::crashed).isPresent());
+    return crashed ? gossip.service(copies.service()).freshness() : Freshness.CURRENT;
+  }
+
+  /**
+   * A member that suspects its own network does not know which peers have failed. A failure counts
+   * once the snapshot has it too, which may be older than the list of members.
+   */
   private boolean isGone(ClusterMember member) {
     return member.status() == Status.LEFT
-        || (member.status() == Status.FAILED && gossip.freshness().isCurrent());
+        || (member.status() == Status.FAILED && gossip.freshness().isCurrent() && gossip.node(member.name()).filter(MemberNode::isMember).map(NodeEntry::crashed).orElse(true));
   }
 
   private boolean isMember(String name, Predicate<ClusterMember> condition) {

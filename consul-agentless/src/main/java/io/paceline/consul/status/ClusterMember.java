@@ -25,7 +25,7 @@ public interface ClusterMember {
   enum Status {
     /** Alive, suspect or about to leave. */
     ALIVE,
-    /** Declared dead. */
+    /** Declared dead, or suspect with evidence of a crash. */
     FAILED,
     /** Left gracefully. */
     LEFT,

@@ -84,6 +84,9 @@ public final class History implements MembershipListener {
     } else if (event instanceof MembershipEvent.Updated) {
       return "member-update";
     } else if (event instanceof MembershipEvent.SuspicionChanged changed) {
+      if (changed.member().crashed()) {
+        return "member-crashed";
+      }
       return changed.member().suspect() ? "member-suspect" : "member-cleared";
     } else if (event instanceof MembershipEvent.Failed) {
       return "member-failed";

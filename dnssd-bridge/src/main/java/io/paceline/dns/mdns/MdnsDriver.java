@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.dns.config.MdnsConfig;
@@ -259,7 +260,12 @@ public final class MdnsDriver implements AutoCloseable {
     var local = new LocalNode(node, address, host, onLinks);
     for (String service : Publications.services(config)) {
       entries.update(
-          service, snapshot.service(service), old -> local.is(old.node()) && !isRegistered(old));
+          service,
+          snapshot.service(service),
+          old ->
+              local.is(old.node())
+                  ? !isRegistered(old)
+                  : MemberNode.hasCrashed(old.node(), members.snapshot()));
     }
     Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
     Map<String, String> reasons = new LinkedHashMap<>();

@@ -40,6 +40,12 @@ public abstract class Member {
   /** Whether it is suspected and has not refuted yet. */
   public abstract boolean suspect();
 
+  /**
+   * Whether it is suspect with evidence of a crash: its connections were closed, and it does not
+   * ack. Its instances are hidden until it refutes that.
+   */
+  public abstract boolean crashed();
+
   /** Its versions of memberlist's protocol. */
   public abstract VersionRange protocolVersions();
 
@@ -61,6 +67,7 @@ public abstract class Member {
         .tags(Map.of())
         .status(MemberStatus.ALIVE)
         .suspect(false)
+        .crashed(false)
         .protocolVersions(PROTOCOL)
         .delegateVersions(DELEGATE)
         .incarnation(1);
@@ -83,6 +90,9 @@ public abstract class Member {
 
     /** See {@link Member#suspect()}. Default: false. */
     public abstract Builder suspect(boolean value);
+
+    /** See {@link Member#crashed()}. Default: false. */
+    public abstract Builder crashed(boolean value);
 
     /** See {@link Member#protocolVersions()}. Default: Paceline's. */
     public abstract Builder protocolVersions(VersionRange value);

@@ -59,8 +59,8 @@ public abstract sealed class MembershipEvent {
   }
 
   /**
-   * Became suspect, was suspected again at a later incarnation, or is no longer suspect. Serf has
-   * no such event.
+   * Became suspect, was suspected again at a later incarnation, has {@linkplain Member#crashed
+   * crashed}, or is no longer suspect. Serf has no such event.
    */
   public static final class SuspicionChanged extends MembershipEvent {
     private SuspicionChanged(Member member) {

@@ -48,6 +48,8 @@ public abstract class SuspicionEvent {
     SUSPECTED,
     /** Another member confirmed the suspicion, which shortens its timeout. */
     CONFIRMED,
+    /** Its watchers reported a crash, and it did not ack local pings: its instances are hidden. */
+    CRASHED,
     /** It refuted the suspicion with a higher incarnation. */
     REFUTED,
     /** It was declared dead. */

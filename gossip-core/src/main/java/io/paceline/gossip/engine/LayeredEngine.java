@@ -141,7 +141,7 @@ public final class LayeredEngine implements GossipEngine {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
     PreloadedMembers preloaded = config.preloaded();
     if (preloaded != null) {
-      swim.preload(preloaded.swim());
+      swim.preload(preloaded.swim(), preloaded.ring());
       serf.preload(preloaded.serf());
       catalog.preload(nowNanos, preloaded.catalog());
     }
@@ -503,6 +503,16 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public boolean verifiesMembers(SwimMember peer) {
       return serf.tags(peer.meta()).containsKey(CatalogProtocol.TAG);
+    }
+
+    @Override
+    public boolean supportsWatches(SwimMember member) {
+      return serf.tags(member.meta()).containsKey(CatalogProtocol.TAG);
+    }
+
+    @Override
+    public boolean isWatched(SwimMember member) {
+      return !serf.tags(member.meta()).containsKey(CatalogProtocol.AGENT_TAG);
     }
 
     @Override

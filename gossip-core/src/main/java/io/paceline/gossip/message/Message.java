@@ -18,16 +18,27 @@ public sealed interface Message {
    * @param source where the ack should go
    * @param target if present, only a process that advertises this address acks. This field is
    *     Paceline's own; other members ignore it and ack by name alone
+   * @param watch whether the stream of this ping is to stay open after the ack; Paceline's own too
    */
   record Ping(
       long seqNo,
       String node,
       String sourceNode,
       @Nullable PeerAddress source,
-      @Nullable PeerAddress target)
+      @Nullable PeerAddress target,
+      boolean watch)
       implements Message {
+    /** A ping that opens no watch. */
+    public Ping(
+        long seqNo,
+        String node,
+        String sourceNode,
+        @Nullable PeerAddress source,
+        @Nullable PeerAddress target) {
+      this(seqNo, node, sourceNode, source, target, false);
+    }
 
-    /** A ping without Paceline's own field. */
+    /** A ping without Paceline's own fields. */
     public Ping(long seqNo, String node, String sourceNode, @Nullable PeerAddress source) {
       this(seqNo, node, sourceNode, source, null);
     }
@@ -115,8 +126,15 @@ public sealed interface Message {
    * @param incarnation the suspected incarnation
    * @param node the suspect
    * @param from the suspecting member
+   * @param crash whether it is a crash report: the watch of {@code from} broke before its pings
+   *     failed. This field is Paceline's own
    */
-  record Suspect(long incarnation, String node, String from) implements Message {
+  record Suspect(long incarnation, String node, String from, boolean crash) implements Message {
+    /** An ordinary suspicion. */
+    public Suspect(long incarnation, String node, String from) {
+      this(incarnation, node, from, false);
+    }
+
     @Override
     public MessageType type() {
       return MessageType.SUSPECT;

@@ -8,6 +8,7 @@ import io.paceline.gossip.swim.SwimMember;
 import io.paceline.validation.Names;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the catalog needs to know of a member that is alive or suspect.
@@ -18,11 +19,23 @@ import java.util.regex.Pattern;
  * @param protocol its catalog protocol, from its tag {@value CatalogProtocol#TAG}; 0 if it does not
  *     have one, and then it is never sent anything
  * @param suspicion whether it is suspect
+ * @param crashedNanos since when it is suspect, if there is evidence of a crash; else null
  */
 public record CatalogPeer(
-    String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {
+    String name,
+    PeerAddress address,
+    NodeEntry node,
+    int protocol,
+    Suspicion suspicion,
+    @Nullable Long crashedNanos) {
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
+
+  /** A member that has not crashed. */
+  public CatalogPeer(
+      String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {
+    this(name, address, node, protocol, suspicion, null);
+  }
 
   /** A member with these decoded tags. */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags) {
@@ -35,8 +48,11 @@ public record CatalogPeer(
     NodeEntry node =
         NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
             .meta(tags)
+            .crashed(member.crashed())
             .build();
-    return new CatalogPeer(member.name(), member.address(), node, protocol(tags), suspicion);
+    Long crashedNanos = member.crashed() ? member.stateSinceNanos() : null;
+    return new CatalogPeer(
+        member.name(), member.address(), node, protocol(tags), suspicion, crashedNanos);
   }
 
   private static int protocol(Map<String, String> tags) {

@@ -53,6 +53,9 @@ public final class CatalogProtocol {
   /** The tag that lists, with commas, the services of which a member may lack instances. */
   public static final String INCOMPLETE_TAG = "pl_inc";
 
+  /** The tag of a member whose services outlive its process. Peers do not watch it. */
+  public static final String AGENT_TAG = "pl_agent";
+
   /** The version of the protocol, in the tag and in every message. */
   public static final int VERSION = 1;
 
@@ -155,6 +158,10 @@ public final class CatalogProtocol {
     if (peer.name().equals(localName)) {
       view.showLocal(peer, local.registrations());
       return;
+    }
+    CatalogPeer before = peers.up(peer.name());
+    if (before != null && before.crashedNanos() != null && peer.crashedNanos() == null) {
+      onMemberDown(nowNanos, peer.name()); // it may be a new process, so its log is not trusted
     }
     peers.put(peer);
     OwnerLog kept = replicas.onUp(peer);

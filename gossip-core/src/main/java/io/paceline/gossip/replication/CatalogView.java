@@ -5,6 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The visible catalog: every member that is alive or suspect as a node, the services of those whose
- * log is shown, and the external nodes that they register.
+ * log is shown, and the external nodes that they register. The instances that have died with a
+ * crashed member are omitted (ADR 97).
  */
 final class CatalogView {
   private final PeerTable peers;
@@ -64,6 +66,7 @@ final class CatalogView {
     hideServices(name, instances);
     external.onMember(name);
     incomplete.onTags(name, Map.of());
+    incomplete.endCrash(name);
   }
 
   /** Hides the services of a member that stays visible. */
@@ -137,9 +140,13 @@ final class CatalogView {
   }
 
   private void put(CatalogPeer owner, ServiceInstance instance) {
+    Long crashedNanos = owner.crashedNanos();
     if (instance.externalNode().isPresent()) {
       NodeEntry node = instance.externalNode().get();
       external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
+    } else if (crashedNanos != null && !MirroredInstances.isMirrored(instance)) {
+      remove(owner.name(), instance);
+      incomplete.onCrash(crashedNanos, owner.name(), instance.service());
     } else {
       builder.put(ServiceEntry.of(instance, owner.node(), owner.suspicion()));
     }

@@ -12,21 +12,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * The services that may have more instances than the catalog shows, because of one member. A
  * service is unknown while a member announces that its imports are incomplete (ADR 81), and stale
- * while a member's log is hidden after its return ({@link ReturnedOwners}) or its changes are
- * rejected ({@link RefusedLogs}). The size limits of tags and logs bound the services of one
- * member.
+ * while a member has crashed but is not declared dead (ADR 97), its log is hidden after its return
+ * ({@link ReturnedOwners}) or its changes are rejected ({@link RefusedLogs}). The size limits of
+ * tags and logs bound the services of one member.
  */
 final class IncompleteServices {
   /** The worse one first. */
   private enum Kind {
     ANNOUNCED,
     UNCONFIRMED,
+    CRASHED,
     REFUSED
   }
 
@@ -36,7 +39,7 @@ final class IncompleteServices {
   }
 
   private final SnapshotBuilder builder;
-  private final Map<Cause, List<String>> byCause = new TreeMap<>(Cause.ORDER);
+  private final Map<Cause, Set<String>> byCause = new TreeMap<>(Cause.ORDER);
   private final Map<String, NavigableMap<Cause, Freshness>> byService = new TreeMap<>();
 
   private Freshness catalog = Freshness.CURRENT;
@@ -69,6 +72,18 @@ final class IncompleteServices {
     remove(new Cause(Kind.UNCONFIRMED, member));
   }
 
+  /** An instance of the service is hidden. Its member may yet refute the crash. */
+  void onCrash(long sinceNanos, String member, String service) {
+    add(
+        new Cause(Kind.CRASHED, member),
+        Stream.of(service),
+        Freshness.partial(sinceNanos, member.concat(" seems to have crashed")));
+  }
+
+  void endCrash(String member) {
+    remove(new Cause(Kind.CRASHED, member));
+  }
+
   /** Replaces the services of a member's rejected changes. */
   void onRefused(String member, Collection<String> services, Freshness freshness) {
     Cause cause = new Cause(Kind.REFUSED, member);
@@ -88,7 +103,7 @@ final class IncompleteServices {
 
   private void add(Cause cause, Stream<String> names, Freshness freshness) {
     List<String> services = names.map(Names::lowerCase).distinct().toList();
-    byCause.put(cause, services);
+    byCause.computeIfAbsent(cause, first -> new TreeSet<>()).addAll(services);
     for (String service : services) {
       var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Cause.ORDER));
       causes.put(cause, freshness);
@@ -97,7 +112,7 @@ final class IncompleteServices {
   }
 
   private void remove(Cause cause) {
-    for (String service : requireNonNullElse(byCause.remove(cause), List.<String>of())) {
+    for (String service : requireNonNullElse(byCause.remove(cause), Set.<String>of())) {
       NavigableMap<Cause, Freshness> causes = requireNonNull(byService.get(service));
       causes.remove(cause);
       if (causes.isEmpty()) {

@@ -58,7 +58,15 @@ record MemberEntry(
 
   private static Member viewOf(SwimMember swim, Map<String, String> tags, MemberStatus status) {
     boolean suspect = swim.state() == SwimState.SUSPECT;
-    return Members.of(
-        swim.name(), swim.address(), tags, status, suspect, swim.versions(), swim.incarnation());
+    Member view =
+        Members.of(
+            swim.name(),
+            swim.address(),
+            tags,
+            status,
+            suspect,
+            swim.versions(),
+            swim.incarnation());
+    return swim.crashed() ? view.toBuilder().crashed(true).build() : view;
   }
 }

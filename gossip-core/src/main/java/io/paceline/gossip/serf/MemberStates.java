@@ -102,6 +102,7 @@ final class MemberStates {
   private static boolean isOtherSuspicion(SwimMember before, SwimMember member) {
     boolean suspect = member.state() == SwimState.SUSPECT;
     return suspect != (before.state() == SwimState.SUSPECT)
+        || member.crashed() != before.crashed()
         || (suspect && member.incarnation() != before.incarnation());
   }
 

@@ -30,5 +30,7 @@ public enum Mechanism {
   /** ADR 26: a dead member is alive again only after an ack. */
   VERIFIED_RETURN,
   /** ADR 50: a member that lags behind its input repeats a suspicion instead of ending it. */
-  LAG_AWARE_SUSPICION
+  LAG_AWARE_SUSPICION,
+  /** ADR 97: members watch each other through idle connections, and report crashes. */
+  CRASH_WATCHES
 }

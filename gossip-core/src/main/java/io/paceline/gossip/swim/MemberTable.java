@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +70,16 @@ final class MemberTable {
 
   private long heapBytes;
 
+  private Consumer<SwimMember> listener = member -> {};
+
   MemberTable(RandomGenerator random) {
     this.random = random;
     this.probed = random.nextInt(PROBES_PER_TURN);
+  }
+
+  /** Sets the one listener of {@link #put}. It must not change the table. */
+  void onPut(Consumer<SwimMember> value) {
+    listener = value;
   }
 
   /** Fills the empty table. */
@@ -148,6 +156,7 @@ final class MemberTable {
     } else if (down.put(member.name(), slot) == null && member.state() == SwimState.DEAD) {
       deaths.add(member);
     }
+    listener.accept(member);
   }
 
   /** Gives an alive member its address back, which a forged name may have taken in the index. */

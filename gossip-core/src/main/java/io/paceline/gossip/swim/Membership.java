@@ -443,6 +443,21 @@ final class Membership {
     }
   }
 
+  /** A suspect has crashed, by the evidence of {@link CrashReports}. Its timer runs on. */
+  void onCrashed(long nowNanos, SwimMember known, List<String> watchers) {
+    SwimMember member = new SwimMember(known.shown(), known.stateSinceNanos(), true);
+    core.table.put(member);
+    core.counters.increment(SwimCounter.CRASHES);
+    note(
+        nowNanos,
+        known.name(),
+        Kind.CRASHED,
+        known.incarnation(),
+        "",
+        "reported by ".concat(String.join(" and ", watchers)));
+    core.delegate.onUpdated(nowNanos, known, member);
+  }
+
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {

@@ -27,6 +27,12 @@ final class PendingPings {
     void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
   }
 
+  private enum Purpose {
+    WATCH,
+    CRASH_CHECK,
+    OTHER
+  }
+
   private final SwimCore core;
   private final OutgoingStreams streams;
   private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
@@ -40,7 +46,7 @@ final class PendingPings {
 
   /** A ping that a process of this name acks. Nothing is sent yet. */
   PendingPing add(String name, PeerAddress address) {
-    return put(freeSeqNo(false), name, address, null);
+    return put(freeSeqNo(false), name, address, null, Purpose.OTHER);
   }
 
   /**
@@ -48,12 +54,28 @@ final class PendingPings {
    * contact there (ADR 15).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
-    return put(freeSeqNo(false), name, address, address);
+    return put(freeSeqNo(false), name, address, address, Purpose.OTHER);
   }
 
   /** The same with a random number, so that only its receiver can ack it. */
   PendingPing addUnguessable(String name, PeerAddress address) {
-    return put(freeSeqNo(true), name, address, address);
+    return put(freeSeqNo(true), name, address, address, Purpose.OTHER);
+  }
+
+  /** An unguessable ping whose stream becomes a watch. */
+  PendingPing addWatch(String name, PeerAddress address) {
+    return put(freeSeqNo(true), name, address, address, Purpose.WATCH);
+  }
+
+  /** An unguessable ping to a member that has probably crashed. */
+  PendingPing addCrashCheck(String name, PeerAddress address) {
+    return put(freeSeqNo(true), name, address, address, Purpose.CRASH_CHECK);
+  }
+
+  /** Whether a failure of this stream suggests a crash, and so says nothing about a firewall. */
+  boolean detectsCrash(StreamId stream) {
+    PendingPing ping = byStream.get(stream);
+    return ping != null && ping.purpose != Purpose.OTHER;
   }
 
   /** Unsigned 32 bits. Never 0, which is what an ack without a number is read as. */
@@ -65,9 +87,12 @@ final class PendingPings {
     return seqNo;
   }
 
-  private PendingPing put(long seqNo, String name, PeerAddress to, @Nullable PeerAddress target) {
-    Ping message = new Ping(seqNo, name, core.localName, core.localAddress(), target);
-    PendingPing ping = new PendingPing(message, to);
+  private PendingPing put(
+      long seqNo, String name, PeerAddress to, @Nullable PeerAddress target, Purpose purpose) {
+    Ping message =
+        new Ping(
+            seqNo, name, core.localName, core.localAddress(), target, purpose == Purpose.WATCH);
+    PendingPing ping = new PendingPing(message, to, purpose);
     bySeqNo.put(seqNo, ping);
     return ping;
   }
@@ -108,6 +133,7 @@ final class PendingPings {
   final class PendingPing {
     private final Ping message;
     private final PeerAddress to;
+    private final Purpose purpose;
 
     private AckHandler acked = (now, from, ack) -> {};
     private DeadlineQueue.Action streamEnded = now -> {};
@@ -116,7 +142,8 @@ final class PendingPings {
     private int nacks;
     private boolean ended;
 
-    private PendingPing(Ping message, PeerAddress to) {
+    private PendingPing(Ping message, PeerAddress to, Purpose purpose) {
+      this.purpose = purpose;
       this.message = message;
       this.to = to;
     }
@@ -159,6 +186,13 @@ final class PendingPings {
       if (stream == null && !ended) {
         stream = streams.open(to, message);
         byStream.put(stream, this);
+      }
+    }
+
+    /** Keeps the stream open until {@link #end}. */
+    void keepStream() {
+      if (stream != null) {
+        core.out.keepStream(stream);
       }
     }
 

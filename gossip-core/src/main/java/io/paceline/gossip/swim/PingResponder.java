@@ -124,7 +124,7 @@ final class PingResponder {
         : member.state().isUp() && member.name().equals(ping.sourceNode());
   }
 
-  private boolean isForUs(Ping ping) {
+  boolean isForUs(Ping ping) {
     return (ping.node().isEmpty() || core.isLocal(ping.node()))
         && (ping.target() == null || ping.target().equals(core.localAddress()));
   }

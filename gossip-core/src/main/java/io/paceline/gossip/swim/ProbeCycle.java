@@ -228,6 +228,7 @@ final class ProbeCycle {
     core.counters.increment(
         of.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
     if (!of.indirect) { // a forwarded or late ack tells nothing about the round trip
+      core.roundTrips.add(nowNanos - of.startNanos);
       core.delegate.onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());

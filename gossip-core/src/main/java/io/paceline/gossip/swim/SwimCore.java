@@ -1,10 +1,16 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The state that all parts of one engine share, and the facts that they derive from it. */
 final class SwimCore {
+  private static final Logger LOG = LoggerFactory.getLogger(SwimCore.class);
+
   final String localName;
   final SwimConfig config;
   final RandomGenerator random;
@@ -16,7 +22,9 @@ final class SwimCore {
   final LocalHealth health;
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
+  final RecentRoundTrips roundTrips = new RecentRoundTrips();
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofSeconds(10));
 
   SwimCore(
       String localName,
@@ -40,6 +48,13 @@ final class SwimCore {
 
   boolean uses(Mechanism mechanism) {
     return config.mechanisms().contains(mechanism);
+  }
+
+  /** Logs that a limit was reached, at most every ten seconds. */
+  void warn(long nowNanos, String message) {
+    if (warnings.tryTake(nowNanos)) {
+      LOG.warn(message);
+    }
   }
 
   boolean isLocal(String name) {

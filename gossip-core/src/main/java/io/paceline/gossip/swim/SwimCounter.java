@@ -16,6 +16,18 @@ public enum SwimCounter {
   SUSPICIONS_RAISED,
   /** Suspects that proved to be alive. */
   SUSPICIONS_REFUTED,
+  /** Watches that the watched peer has accepted, including renewals. */
+  WATCHES_OPENED,
+  /** Watches that ended without a leave, through a crash or a fault of the network. */
+  WATCHES_BROKEN,
+  /** Watches of peers that were closed, because there were too many. */
+  WATCHES_EVICTED,
+  /** Broken watches and crash reports that an ack of the member disproved. */
+  CRASHES_DISPROVED,
+  /** Crash reports that were not checked, because too many arrived. */
+  CRASH_REPORTS_REFUSED,
+  /** Members whose instances were hidden on evidence of a crash. */
+  CRASHES,
   /** Claims about the local member that it had to refute. */
   REFUTATIONS,
   /** Members declared dead, by this node or by a peer. */

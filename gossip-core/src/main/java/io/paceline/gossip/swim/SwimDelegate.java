@@ -34,7 +34,10 @@ public interface SwimDelegate {
   /** A member is new, or back from dead or left. The local member is reported too, at the start. */
   void onJoined(long nowNanos, SwimMember member);
 
-  /** An alive or suspect member changed: its meta, its address, or between alive and suspect. */
+  /**
+   * An alive or suspect member changed: its meta, its address, its state, or the evidence of a
+   * crash.
+   */
   void onUpdated(long nowNanos, SwimMember before, SwimMember member);
 
   /** A second member independently confirmed a suspicion. Called once per suspicion. */
@@ -61,6 +64,16 @@ public interface SwimDelegate {
 
   /** Whether a peer verifies members before it broadcasts them. memberlist does not. */
   default boolean verifiesMembers(SwimMember peer) {
+    return false;
+  }
+
+  /** Whether a member holds and accepts watches, and understands crash reports. */
+  default boolean supportsWatches(SwimMember member) {
+    return false;
+  }
+
+  /** Whether a member is to be watched, because its services end with its process. */
+  default boolean isWatched(SwimMember member) {
     return false;
   }
 

@@ -43,6 +43,15 @@ final class SwimLimits {
   /** Indirect pings per second whose requester or target is not a member. */
   static final int NON_MEMBER_INDIRECT_PINGS_PER_SECOND = 16;
 
+  /** Watches that peers hold on the local member. Three are usual, more while members join. */
+  static final int WATCHES_MAX = 32;
+
+  /** Checks per second that the crash reports of peers may start. */
+  static final int CRASH_CHECKS_PER_SECOND = 32;
+
+  /** The burst of those checks, for a host or a rack with many members. */
+  static final int CRASH_CHECKS_BURST = 256;
+
   /** The highest incarnation that a member may claim. Go peers wrap around two steps later. */
   static final long INCARNATION_MAX = 0xffff_fffeL;
 

@@ -16,8 +16,13 @@ import io.paceline.gossip.message.Versions;
  * @param shown its entry in a push/pull; its incarnation is the highest that any accepted message
  *     carried
  * @param stateSinceNanos engine time of the last change of state
+ * @param crashed whether it is suspect with evidence of a crash: see {@link CrashReports}
  */
-public record SwimMember(PushPullNode shown, long stateSinceNanos) {
+public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crashed) {
+  public SwimMember(PushPullNode shown, long stateSinceNanos) {
+    this(shown, stateSinceNanos, false);
+  }
+
   public SwimMember(
       String name,
       PeerAddress address,

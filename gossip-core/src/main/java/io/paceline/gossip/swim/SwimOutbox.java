@@ -20,7 +20,14 @@ public interface SwimOutbox {
   /** Open a stream, send the first message, then deliver what the peer answers. */
   void openStream(StreamId stream, PeerAddress to, Message first);
 
-  /** Answer on a stream that a peer opened, then close it. */
+  /**
+   * Keep a stream open for as long as both sides want: it has no timeout, {@link #reply} does not
+   * close it, and it no longer counts against the limits of streams. The engine limits their
+   * number.
+   */
+  void keepStream(StreamId stream);
+
+  /** Answer on a stream that a peer opened, then close it unless it is kept. */
   void reply(StreamId stream, Message message);
 
   /** Close a stream; nothing more of it will be delivered. */

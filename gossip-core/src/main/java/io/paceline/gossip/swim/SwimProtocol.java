@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Membership}: what alive, suspect and dead messages do, {@link LocalMember}: what
  *       they do to the local member;
  *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicions}: the suspicion timeout;
+ *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports}: how a crash is
+ *       noticed sooner;
  *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
  *   <li>{@link PushPullExchange}: how full state is exchanged;
  *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
@@ -58,6 +60,9 @@ public final class SwimProtocol implements SwimView {
   private final OutgoingStreams streams;
   private final TcpFallbackOutbox fallback;
   private final PeerPaths paths;
+  private final CrashWatches watches;
+  private final AcceptedWatches acceptedWatches;
+  private final CrashReports crashes;
 
   public SwimProtocol(
       String localName,
@@ -93,6 +98,19 @@ public final class SwimProtocol implements SwimView {
     pushPulls = new PushPullExchange(core, local, membership, streams, fallback, paths);
     earlyPushPulls = new EarlyPushPulls(core, pushPulls::openToRandom);
     responder = new PingResponder(core, local, gossip, pings, paths, earlyPushPulls);
+    watches = new CrashWatches(core, pings, this::onWatchBroken);
+    acceptedWatches = new AcceptedWatches(core, watches);
+    crashes = new CrashReports(core, membership, pings, watches::ring);
+    core.table.onPut(this::onMember);
+  }
+
+  private void onWatchBroken(String member, long nowNanos) {
+    crashes.onWatchBroken(member, nowNanos);
+  }
+
+  private void onMember(SwimMember member) {
+    watches.onMember(member);
+    crashes.onMember(member);
   }
 
   private void onJoined(long nowNanos) {
@@ -115,8 +133,9 @@ public final class SwimProtocol implements SwimView {
   }
 
   /** Before the start: adds members without verifying, broadcasting or reporting them. */
-  public void preload(MemberIndex members) {
+  public void preload(MemberIndex members, WatchRing ring) {
     core.table.preload(members);
+    watches.preload(ring);
   }
 
   /** One message of a packet; {@code from} is where the datagram came from. */
@@ -128,10 +147,18 @@ public final class SwimProtocol implements SwimView {
       case ACK -> pings.onAck(nowNanos, from, (Ack) message);
       case NACK -> pings.onNack((Nack) message);
       case ALIVE -> membership.onAlive(nowNanos, from, (Alive) message);
-      case SUSPECT -> membership.onSuspect(nowNanos, from, (Suspect) message);
+      case SUSPECT -> onSuspect(nowNanos, from, (Suspect) message);
       case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
       case USER -> {} // belongs to the layers above
       case PUSH_PULL, ERROR -> {} // streams only: noise in a packet
+    }
+  }
+
+  private void onSuspect(long nowNanos, PeerAddress from, Suspect suspect) {
+    if (suspect.crash()) {
+      crashes.onReport(nowNanos, from, suspect);
+    } else {
+      membership.onSuspect(nowNanos, from, suspect);
     }
   }
 
@@ -150,6 +177,8 @@ public final class SwimProtocol implements SwimView {
   private void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (stream.outgoing()) {
       streams.close(stream);
+    } else if (ping.watch() && responder.isForUs(ping)) {
+      acceptedWatches.onPing(nowNanos, stream, ping);
     } else {
       responder.onTcpPing(nowNanos, stream, ping);
     }
@@ -163,9 +192,11 @@ public final class SwimProtocol implements SwimView {
 
   /** A stream ended that the engine did not close. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
+    boolean suggestsFirewall = reason.isConnectionFailure() && !pings.detectsCrash(stream);
     pings.onStreamEnded(nowNanos, stream);
+    acceptedWatches.onStreamEnded(stream);
     PeerAddress peer = streams.ended(stream);
-    if (peer != null && reason.isConnectionFailure()) {
+    if (peer != null && suggestsFirewall) {
       paths.check(nowNanos, peer);
     }
     pushPulls.onFailed(nowNanos, stream, reason.text());
@@ -176,8 +207,12 @@ public final class SwimProtocol implements SwimView {
     probes.onSendFailed(nowNanos, to);
   }
 
-  /** Ends an input to any layer: arms the timers that send the broadcasts that it has queued. */
+  /**
+   * Ends an input to any layer: adjusts the watches, and arms the timers that send the broadcasts
+   * that it has queued.
+   */
   public void afterInput(long nowNanos) {
+    watches.reconcile();
     gossip.arm(nowNanos);
     pushPulls.arm(nowNanos);
   }

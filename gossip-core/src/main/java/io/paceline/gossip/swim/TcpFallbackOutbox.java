@@ -126,6 +126,11 @@ final class TcpFallbackOutbox implements SwimOutbox {
   }
 
   @Override
+  public void keepStream(StreamId stream) {
+    out.keepStream(stream);
+  }
+
+  @Override
   public void reply(StreamId stream, Message message) {
     out.reply(stream, message);
   }

@@ -356,6 +356,11 @@ public final class NettyDriver implements AutoCloseable {
     }
 
     @Override
+    public void keepStream(StreamId stream) {
+      streams.keep(stream);
+    }
+
+    @Override
     public void reply(StreamId stream, Message message) {
       streams.reply(stream, message);
     }

@@ -17,6 +17,7 @@ import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One TCP connection with a peer: the opener sends one message, the other may answer with one and
- * closes. It ends after the profile's stream timeout in any case. Confined to the stream loop.
+ * closes. It ends after the profile's stream timeout, unless the engine keeps it. Confined to the
+ * stream loop.
  *
  * <p>Neither side half-closes the connection: a Go peer that has sent its message keeps its side
  * open while it waits, so the end of a message is found by decoding, never by the end of the
@@ -70,6 +72,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private @Nullable ChannelFuture firstWrite;
   private @Nullable Future<?> deadline;
   private @Nullable CloseReason reason;
+  private @Nullable InetAddress slot;
   private long openedNanos;
 
   /**
@@ -81,6 +84,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private boolean begun;
   private boolean complete;
   private boolean closing;
+  private boolean kept;
 
   private PeerStream(
       StreamId id, PeerAddress peer, @Nullable Message first, Shared shared, Listener listener) {
@@ -103,8 +107,14 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     return new PeerStream(id, peer, first, shared, listener);
   }
 
-  static PeerStream incoming(StreamId id, PeerAddress peer, Shared shared, Listener listener) {
-    return new PeerStream(id, peer, null, shared, listener);
+  /**
+   * @param slot the address for which {@link StreamLimits#open} has admitted it
+   */
+  static PeerStream incoming(
+      StreamId id, PeerAddress peer, InetAddress slot, Shared shared, Listener listener) {
+    PeerStream stream = new PeerStream(id, peer, null, shared, listener);
+    stream.slot = slot;
+    return stream;
   }
 
   StreamId id() {
@@ -208,16 +218,37 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     if (id.outgoing() || problem.reason() == WireFormatException.Reason.BAD_LABEL) {
       ctx.close();
     } else {
-      reply(ctx, new ErrorMessage(text));
+      replyAndClose(ctx, new ErrorMessage(text));
     }
   }
 
-  /** Sends the one answer, then closes. */
-  void replyAndClose(Message message) {
+  /** From now on the stream is idle until one side closes it, and needs no slot. */
+  void keep() {
+    kept = true;
+    cancelDeadline();
+    returnSlot();
+  }
+
+  /** Idempotent. */
+  void returnSlot() {
+    if (slot != null) {
+      shared.limits().close(slot);
+      slot = null;
+    }
+  }
+
+  /** Sends the one answer, then closes unless the stream is kept. */
+  void reply(Message message) {
     ChannelHandlerContext ctx = context;
-    if (ctx != null && ctx.channel().isActive()) {
+    if (ctx == null || !ctx.channel().isActive()) {
+      return;
+    }
+    if (kept) {
+      write(ctx, shared.codec().encode(message, false))
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    } else {
       setDeadline(ctx, shared.timeout().toNanos());
-      reply(ctx, message);
+      replyAndClose(ctx, message);
     }
   }
 
@@ -232,7 +263,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void reply(ChannelHandlerContext ctx, Message message) {
+  private void replyAndClose(ChannelHandlerContext ctx, Message message) {
     closeAfter(write(ctx, shared.codec().encode(message, false)));
   }
 

@@ -11,7 +11,9 @@ import io.paceline.gossip.swim.StreamId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The streams that the engine knows of. A peer's stream becomes known with its first message: until
@@ -23,6 +25,7 @@ final class PeerStreams implements PeerStream.Listener {
   private final PeerStream.Shared shared;
   private final SourceFilter sources;
   private final Map<StreamId, PeerStream> open = new HashMap<>();
+  private final Set<StreamId> kept = new HashSet<>();
   private long nextIncoming = 1; // stream loop
 
   PeerStreams(
@@ -52,16 +55,25 @@ final class PeerStreams implements PeerStream.Listener {
             });
   }
 
+  void keep(StreamId id) {
+    PeerStream stream = open.get(id);
+    if (stream != null) {
+      kept.add(id);
+      loops.streams().execute(stream::keep);
+    }
+  }
+
   void reply(StreamId id, Message message) {
-    PeerStream stream = open.remove(id);
+    PeerStream stream = kept.contains(id) ? open.get(id) : open.remove(id);
     if (stream != null) {
       shared.traffic().sent().message(message.type());
       // When a join returns, the seed already lists the new member.
-      engineLoop.afterPublish(() -> loops.streams().execute(() -> stream.replyAndClose(message)));
+      engineLoop.afterPublish(() -> loops.streams().execute(() -> stream.reply(message)));
     }
   }
 
   void close(StreamId id) {
+    kept.remove(id);
     PeerStream stream = open.remove(id);
     if (stream != null) {
       loops.streams().execute(stream::close);
@@ -81,9 +93,10 @@ final class PeerStreams implements PeerStream.Listener {
       channel.close();
       return;
     }
-    channel.closeFuture().addListener(closed -> shared.limits().close(ip));
     StreamId id = new StreamId(false, nextIncoming++);
-    channel.pipeline().addLast(PeerStream.incoming(id, PeerAddress.of(remote), shared, this));
+    PeerStream stream = PeerStream.incoming(id, PeerAddress.of(remote), ip, shared, this);
+    channel.closeFuture().addListener(closed -> stream.returnSlot());
+    channel.pipeline().addLast(stream);
   }
 
   @Override
@@ -110,6 +123,7 @@ final class PeerStreams implements PeerStream.Listener {
     StreamId id = stream.id();
     engineLoop.submit(
         (engine, nowNanos) -> {
+          kept.remove(id);
           if (open.remove(id) != null) {
             engine.onStreamClosed(nowNanos, id, reason);
           }

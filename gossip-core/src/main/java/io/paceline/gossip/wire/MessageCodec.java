@@ -38,10 +38,11 @@ public final class MessageCodec {
           "SourceNode",
           "SourcePort",
           "Target",
-          "Uptime");
+          "Uptime",
+          "Watch");
 
   private static final FieldNames STATE_FIELDS =
-      FieldNames.of("Addr", "From", "Incarnation", "Meta", "Node", "Port", "Vsn");
+      FieldNames.of("Addr", "Crash", "From", "Incarnation", "Meta", "Node", "Port", "Vsn");
 
   private MessageCodec() {}
 
@@ -111,7 +112,7 @@ public final class MessageCodec {
   static void writeBody(MsgpackWriter out, Ping ping) {
     PeerAddress target = ping.target();
     int fields = 2 + SharedFields.sourceFields(ping.sourceNode(), ping.source());
-    out.mapHeader(target == null ? fields : fields + 2);
+    out.mapHeader(fields + (target == null ? 0 : 2) + (ping.watch() ? 1 : 0));
     out.string("Node").string(ping.node());
     if (target != null) {
       out.string("Port").uint64(target.port());
@@ -120,6 +121,9 @@ public final class MessageCodec {
     SharedFields.writeSource(out, ping.sourceNode(), ping.source());
     if (target != null) {
       SharedFields.writeIp(out, "Target", target);
+    }
+    if (ping.watch()) {
+      out.string("Watch").bool(true);
     }
   }
 
@@ -131,6 +135,7 @@ public final class MessageCodec {
     int sourcePort = 0;
     @Nullable InetAddress targetIp = null;
     int targetPort = 0;
+    boolean watch = false;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
       switch (in.fieldName(PROBE_FIELDS)) {
         case "SeqNo" -> seqNo = in.uint32();
@@ -140,6 +145,7 @@ public final class MessageCodec {
         case "SourcePort" -> sourcePort = in.uint16();
         case "Target" -> targetIp = SharedFields.ip(in);
         case "Port" -> targetPort = in.uint16();
+        case "Watch" -> watch = in.bool();
         default -> in.skip();
       }
     }
@@ -148,7 +154,8 @@ public final class MessageCodec {
         node,
         sourceNode,
         SharedFields.source(sourceIp, sourcePort),
-        SharedFields.source(targetIp, targetPort));
+        SharedFields.source(targetIp, targetPort),
+        watch);
   }
 
   private static void writeBody(MsgpackWriter out, IndirectPing ping) {
@@ -273,16 +280,20 @@ public final class MessageCodec {
   }
 
   private static void writeBody(MsgpackWriter out, Suspect suspect) {
+    out.mapHeader(suspect.crash() ? 4 : 3);
+    if (suspect.crash()) {
+      out.string("Crash").bool(true);
+    }
     writeSuspectOrDead(out, suspect.from(), suspect.incarnation(), suspect.node());
   }
 
   private static void writeBody(MsgpackWriter out, Dead dead) {
+    out.mapHeader(3);
     writeSuspectOrDead(out, dead.from(), dead.incarnation(), dead.node());
   }
 
   private static void writeSuspectOrDead(
       MsgpackWriter out, String from, long incarnation, String node) {
-    out.mapHeader(3);
     out.string("From").string(from);
     out.string("Incarnation").uint64(incarnation);
     out.string("Node").string(node);
@@ -292,15 +303,17 @@ public final class MessageCodec {
     long incarnation = 0;
     String node = "";
     String from = "";
+    boolean crash = false;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
       switch (in.fieldName(STATE_FIELDS)) {
         case "Incarnation" -> incarnation = in.uint32();
         case "Node" -> node = MemberNames.read(in);
         case "From" -> from = MemberNames.read(in);
+        case "Crash" -> crash = in.bool();
         default -> in.skip();
       }
     }
-    return new Suspect(incarnation, MemberNames.required(node), MemberNames.required(from));
+    return new Suspect(incarnation, MemberNames.required(node), MemberNames.required(from), crash);
   }
 
   /** A dead message has the same form as a suspect message. */

@@ -239,6 +239,9 @@ final class DialingEngine implements Outbox {
   }
 
   @Override
+  public void keepStream(StreamId stream) {}
+
+  @Override
   public void reply(StreamId stream, Message message) {}
 
   @Override

@@ -255,6 +255,9 @@ final class EngineNet {
     }
 
     @Override
+    public void keepStream(StreamId stream) {}
+
+    @Override
     public void reply(StreamId stream, Message message) {
       Incoming incoming = Objects.requireNonNull(incomingStreams.get(stream));
       byte[] sent = streams.encode(message, false);

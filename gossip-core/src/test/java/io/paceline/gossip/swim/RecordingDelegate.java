@@ -10,6 +10,7 @@ final class RecordingDelegate implements SwimDelegate {
   final List<String> callbacks = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();
   final List<String> verifying = new ArrayList<>();
+  boolean watches;
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
 
@@ -79,6 +80,16 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
     callbacks.add("push/pull with " + peer + ": " + (error.isEmpty() ? "merged" : error));
+  }
+
+  @Override
+  public boolean supportsWatches(SwimMember member) {
+    return watches;
+  }
+
+  @Override
+  public boolean isWatched(SwimMember member) {
+    return watches;
   }
 
   @Override

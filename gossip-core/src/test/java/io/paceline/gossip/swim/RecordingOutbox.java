@@ -17,6 +17,7 @@ final class RecordingOutbox implements SwimOutbox {
   final List<Opened> opened = new ArrayList<>();
   final List<Reply> replies = new ArrayList<>();
   final List<StreamId> closed = new ArrayList<>();
+  final List<StreamId> kept = new ArrayList<>();
 
   @Override
   public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
@@ -26,6 +27,11 @@ final class RecordingOutbox implements SwimOutbox {
   @Override
   public void openStream(StreamId stream, PeerAddress to, Message first) {
     opened.add(new Opened(stream, to, first));
+  }
+
+  @Override
+  public void keepStream(StreamId stream) {
+    kept.add(stream);
   }
 
   @Override
@@ -61,5 +67,6 @@ final class RecordingOutbox implements SwimOutbox {
     opened.clear();
     replies.clear();
     closed.clear();
+    kept.clear();
   }
 }

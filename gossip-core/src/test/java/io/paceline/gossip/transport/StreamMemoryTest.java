@@ -48,7 +48,7 @@ final class StreamMemoryTest {
   }
 
   private PeerStream stream(int number) {
-    return PeerStream.incoming(new StreamId(false, number), PEER, shared, new Engine());
+    return PeerStream.incoming(new StreamId(false, number), PEER, PEER.ip(), shared, new Engine());
   }
 
   private static byte[] noise(int bytes) {
@@ -124,7 +124,7 @@ final class StreamMemoryTest {
     feed(channel, userMessage(10));
     stream.release();
 
-    stream.replyAndClose(new UserMessage(Bytes.wrap(noise(SHARED))));
+    stream.reply(new UserMessage(Bytes.wrap(noise(SHARED))));
 
     assertThat(channel.<Object>readOutbound()).isNull();
     assertThat(channel.isOpen()).isFalse();

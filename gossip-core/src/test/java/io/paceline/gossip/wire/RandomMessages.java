@@ -52,7 +52,7 @@ final class RandomMessages {
           new IndirectPing(
               uint32(), address(), nameOrNone(), random.nextBoolean(), nameOrNone(), source());
       case 3 -> new Nack(uint32());
-      case 4 -> new Suspect(uint32(), name(), name());
+      case 4 -> new Suspect(uint32(), name(), name(), random.nextBoolean());
       case 5 -> new Dead(uint32(), name(), name());
       case 6 -> new Alive(uint32(), name(), address(), bytes(512), versions());
       default -> new UserMessage(bytes(1_000));
@@ -82,7 +82,7 @@ final class RandomMessages {
   }
 
   private Ping ping() {
-    return new Ping(uint32(), nameOrNone(), nameOrNone(), source(), source());
+    return new Ping(uint32(), nameOrNone(), nameOrNone(), source(), source(), random.nextBoolean());
   }
 
   private Ack ack() {

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Difference;
@@ -13,8 +14,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The services whose last instance vanished with its member, which failed or left. An instance that
- * vanishes while its member stays was deregistered, and does not count (ADR 39). Thread-safe.
+ * The services whose last instance vanished with its member, which crashed, failed or left. An
+ * instance that vanishes while its member stays was deregistered, and does not count (ADR 39).
+ * Thread-safe.
  */
 final class DownServices {
   static final Duration RETENTION = Duration.ofHours(24);
@@ -67,7 +69,8 @@ final class DownServices {
 
   /** An external node also vanishes when its last instance is deregistered. */
   private static boolean lostItsMember(ServiceEntry entry, CatalogSnapshot current) {
-    return entry.instance().externalNode().isEmpty() && current.node(entry.node().name()).isEmpty();
+    return entry.instance().externalNode().isEmpty()
+        && current.node(entry.node().name()).map(NodeEntry::crashed).orElse(true);
   }
 
   private void add(Down service) {

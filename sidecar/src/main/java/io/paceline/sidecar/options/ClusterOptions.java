@@ -166,7 +166,7 @@ public final class ClusterOptions {
     // The seeds stay text, because a name is resolved again with every attempt.
     seeds.forEach(
         seed -> naming("--join", () -> HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT)));
-    gossip.seeds(seeds).tags(tags());
+    gossip.agent(true).seeds(seeds).tags(tags());
     ifGiven(label, gossip::label);
     // The agent follows the interface or block of --bind, else that of --advertise.
     if (advertise != null) {

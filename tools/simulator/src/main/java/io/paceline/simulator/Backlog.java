@@ -52,6 +52,10 @@ final class Backlog {
     return blocked;
   }
 
+  boolean isEmpty() {
+    return !holding && inputs.isEmpty();
+  }
+
   /** A full socket buffer drops datagrams; streams lose nothing. */
   void receive(Runnable input) {
     if (!holding && inputs.isEmpty()) {

@@ -2,6 +2,7 @@ package io.paceline.simulator;
 
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.PacketCodec;
@@ -49,6 +50,19 @@ public final class Forger {
     for (int i = 0; i < forgeries; i++) {
       simulation.after(random.nextLong(duration.toNanos()), this::forge);
     }
+  }
+
+  /** Sends a crash report about a member to a target, in the names of all other members. */
+  public void reportCrash(VirtualNode member, VirtualNode target) {
+    long incarnation = member.localMember().incarnation();
+    for (VirtualNode watcher : simulation.nodes()) {
+      send(
+          watcher.address(), target, new Suspect(incarnation, member.name(), watcher.name(), true));
+    }
+  }
+
+  boolean is(VirtualNode other) {
+    return other == node;
   }
 
   /** The kinds of messages that it has recorded, and can therefore forge. */

@@ -27,6 +27,11 @@ final class Reachability {
     return unreachable == null || !unreachable.get(to);
   }
 
+  /** Whether a datagram that is sent now is neither dropped nor held back. */
+  boolean isClear(int from, int to, long nowNanos) {
+    return connects(from, to, Transport.UDP) && arrival(from, to, nowNanos) == nowNanos;
+  }
+
   /** When a packet that would arrive at {@code arrivalNanos} does arrive. */
   long arrival(int from, int to, long arrivalNanos) {
     if (clogUntilNanos.isEmpty()) {

@@ -123,6 +123,21 @@ public final class Simulation {
     return node;
   }
 
+  /**
+   * Whether one node's pings are acked by the other in their usual time: both processes run without
+   * delay, and nothing between them is dropped, held back or falsified. Unless the network is calm,
+   * TCP must work too, because the delays of a few datagrams prove little.
+   */
+  public boolean isReachable(VirtualNode from, VirtualNode to) {
+    NetworkOptions net = network.options();
+    return from.isResponsive()
+        && to.isResponsive()
+        && (net.equals(NetworkOptions.calm()) || (net.isLossless() && !to.rejectsStreams()))
+        && (forger == null || !(forger.is(from) || forger.is(to)))
+        && network.reachability().isClear(from.index(), to.index(), nowNanos)
+        && network.reachability().isClear(to.index(), from.index(), nowNanos);
+  }
+
   // Actions
 
   /** Adds a node, which is down until it is started. */

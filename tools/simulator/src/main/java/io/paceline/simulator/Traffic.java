@@ -14,6 +14,7 @@ public final class Traffic {
   private final StreamCodec streams = new StreamCodec(WireOptions.plain().withCompress(false));
   private long packets;
   private long streamMessages;
+  private long streamsOpened;
   private long bytes;
 
   private Traffic() {}
@@ -28,6 +29,11 @@ public final class Traffic {
   /** Datagrams, including lost ones. */
   public long packets() {
     return packets;
+  }
+
+  /** Connections, including those that failed. */
+  public long streamsOpened() {
+    return streamsOpened;
   }
 
   /** Requests and replies on streams. */
@@ -49,6 +55,11 @@ public final class Traffic {
     for (Message part : parts) {
       bytes += MessageCodec.encodedBytes(part);
     }
+  }
+
+  void onOpened(Message first) {
+    streamsOpened++;
+    onStream(first);
   }
 
   void onStream(Message message) {

@@ -52,6 +52,7 @@ public final class VirtualNode {
   private long starts;
   private long lastEpoch;
   private boolean hostAnswers = true;
+  private boolean rejectsStreams;
   private boolean left;
   private boolean leaveRequested;
   private long lagNanos;
@@ -167,12 +168,41 @@ public final class VirtualNode {
   /**
    * Kills its process without a leave.
    *
-   * @param systemAnswers whether its system stays up and refuses what is sent to it
+   * @param systemAnswers whether its system stays up, closes the connections of the process, and
+   *     refuses what is sent to it
    */
   public void crash(boolean systemAnswers) {
     simulation.note(name + (systemAnswers ? " crashes" : " loses power"));
     hostAnswers = systemAnswers;
     stop();
+  }
+
+  /** Kills its process. The system closes its connections, then its address vanishes. */
+  public void crashWithAddress() {
+    crash(true);
+    hostAnswers = false;
+  }
+
+  /** Resets the watches from and to this node; returns their number. */
+  public int resetWatches() {
+    simulation.note("the watches of " + name + " are reset");
+    List<VirtualStream> watches = process().keptStreams();
+    watches.forEach(VirtualStream::reset);
+    return watches.size();
+  }
+
+  /** A NAT silently forgets the watches from and to this node; returns their number. */
+  public int forgetWatches() {
+    simulation.note("a NAT forgets the watches of " + name);
+    List<VirtualStream> watches = process().keptStreams();
+    watches.forEach(VirtualStream::forget);
+    return watches.size();
+  }
+
+  /** Sets whether a firewall refuses new connections to it, although its process runs. */
+  public void rejectStreams(boolean value) {
+    simulation.note(name + (value ? " rejects" : " accepts") + " connections");
+    rejectsStreams = value;
   }
 
   /** Pauses its process. Input is queued until the socket buffer is full. */
@@ -260,6 +290,15 @@ public final class VirtualNode {
 
   boolean runs(VirtualProcess candidate) {
     return process == candidate;
+  }
+
+  boolean rejectsStreams() {
+    return rejectsStreams;
+  }
+
+  /** Whether its process runs and handles its input at once. */
+  boolean isResponsive() {
+    return runState == RunState.UP && lagNanos == 0 && process().backlog().isEmpty();
   }
 
   /** Whether the host of the stopped process reports that the port is closed. */

@@ -200,6 +200,10 @@ final class VirtualProcess implements Outbox {
     streams.remove(id);
   }
 
+  List<VirtualStream> keptStreams() {
+    return streams.values().stream().filter(VirtualStream::isKept).toList();
+  }
+
   void cutStreams(boolean systemAnswers) {
     List<VirtualStream> cut = List.copyOf(streams.values());
     streams.clear();
@@ -231,6 +235,15 @@ final class VirtualProcess implements Outbox {
     VirtualStream opened = simulation.network().stream(node, stream, to);
     streams.put(stream, opened);
     backlog.send(first, () -> opened.open(simulation.intercept(node, first)));
+  }
+
+  @Override
+  public void keepStream(StreamId stream) {
+    requireTransition();
+    VirtualStream open = streams.get(stream);
+    if (open != null) {
+      open.keep(stream);
+    }
   }
 
   @Override

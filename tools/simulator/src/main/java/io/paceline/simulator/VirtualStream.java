@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection between two nodes: opened, one message there, perhaps one back, closed. It may be
- * refused, time out, or break at any of these steps. Not thread-safe.
+ * A connection between two nodes: opened, one message there, perhaps one back, closed or kept. It
+ * may be refused, time out, or break at any of these steps. Not thread-safe.
  */
 final class VirtualStream {
   /** Where a stream breaks that is to break half-way. */
@@ -26,6 +26,7 @@ final class VirtualStream {
     private final VirtualProcess process;
     private final StreamId id;
     private boolean open = true;
+    private boolean kept;
     private long lastArrivalNanos;
 
     private End(VirtualNode node, StreamId id) {
@@ -73,6 +74,7 @@ final class VirtualStream {
   private final @Nullable VirtualNode target;
   private final End opener;
   private @Nullable End acceptor;
+  private boolean forgotten;
 
   /**
    * @param target the destination; null if no node has that address
@@ -92,7 +94,7 @@ final class VirtualStream {
   }
 
   void open(Message first) {
-    simulation.network().meters().forEach(meter -> meter.onStream(first));
+    simulation.network().meters().forEach(meter -> meter.onOpened(first));
     simulation.after(
         simulation.options().swim().pushPull().streamTimeout().toNanos(), this::expire);
     VirtualNode to = target;
@@ -105,9 +107,9 @@ final class VirtualStream {
 
   /** The first segment of the connection arrives. */
   private void sendSyn(VirtualNode to, Message first) {
-    if (to.isUp()) {
+    if (to.isUp() && !to.rejectsStreams()) {
       hop(to, opener.node, () -> hop(opener.node, to, () -> accept(to, first)));
-    } else if (to.hostAnswers()) {
+    } else if (to.isUp() || to.hostAnswers()) {
       hop(to, opener.node, () -> opener.closed(CloseReason.CONNECT_FAILED));
     } // a host that is gone says nothing: the opener times out
   }
@@ -125,16 +127,25 @@ final class VirtualStream {
     }
   }
 
-  /** The acceptor answers and closes. */
+  void keep(StreamId by) {
+    End end = by.outgoing() ? opener : acceptor;
+    if (end != null) {
+      end.kept = true;
+    }
+  }
+
+  /** The acceptor answers, and closes unless it keeps the stream. */
   void reply(Message message) {
     End end = acceptor;
     if (end == null || !end.isOpen()) {
       return;
     }
-    end.shut();
+    if (!end.kept) {
+      end.shut();
+    }
     simulation.network().meters().forEach(meter -> meter.onStream(message));
     if (breaks == BreakPoint.BEFORE_REPLY) {
-      simulation.after(random.exponential(BREAK_NANOS), () -> opener.closed(CloseReason.IO_ERROR));
+      simulation.after(random.exponential(BREAK_NANOS), () -> end(CloseReason.IO_ERROR));
       return;
     }
     Message read = simulation.network().wire().stream(message, false);
@@ -143,7 +154,9 @@ final class VirtualStream {
         opener.node,
         () -> {
           opener.receive(end.node, read);
-          opener.closed(CloseReason.CLOSED_BY_PEER);
+          if (!end.kept) {
+            opener.closed(CloseReason.CLOSED_BY_PEER);
+          }
         });
   }
 
@@ -178,8 +191,26 @@ final class VirtualStream {
     }
   }
 
+  /** Whether both ends keep it, as they do with a watch. */
+  boolean isKept() {
+    End end = acceptor;
+    return opener.kept && end != null && end.kept;
+  }
+
+  /** A middlebox or an attacker resets the connection at both ends. */
+  void reset() {
+    end(CloseReason.IO_ERROR);
+  }
+
+  /** A NAT forgets the connection. Neither end notices, and nothing passes any more. */
+  void forget() {
+    forgotten = true;
+  }
+
   private void expire() {
-    end(CloseReason.TIMED_OUT);
+    if (!opener.kept) {
+      end(CloseReason.TIMED_OUT);
+    }
   }
 
   private void end(CloseReason reason) {
@@ -193,7 +224,7 @@ final class VirtualStream {
   /** Does something when a segment has arrived, never before an earlier one; perhaps never. */
   private void hop(VirtualNode from, VirtualNode to, Runnable arrive) {
     long nanos = simulation.network().segmentNanos(from, to);
-    if (nanos < 0) {
+    if (nanos < 0 || forgotten) {
       return;
     }
     End end = acceptor;

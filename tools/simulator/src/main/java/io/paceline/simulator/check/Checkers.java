@@ -18,6 +18,7 @@ public final class Checkers {
         new EventsMatchMembers(simulation),
         new ServicesNeverRegress(simulation),
         new CutOffIsNotCurrent(simulation),
+        new ReachableIsNotHidden(simulation),
         new TrafficIsBounded(simulation),
         new UserEventsArriveOnce(simulation));
   }

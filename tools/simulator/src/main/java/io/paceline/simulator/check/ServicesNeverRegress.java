@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
@@ -155,7 +154,10 @@ public final class ServicesNeverRegress implements Checker {
         after.services().stream() // it may have moved to another service
             .flatMap(view -> view.entries().stream())
             .anyMatch(entry -> isOf(key, entry.instance()));
-    boolean ownerUp = node.member(key.owner).map(Member::status).filter(s -> s.isUp()).isPresent();
+    boolean ownerUp =
+        node.member(key.owner)
+            .filter(owner -> owner.status().isUp() && !owner.crashed())
+            .isPresent();
     Long deregistered = removed.get(key);
     if (!shown && ownerUp && deregistered != null) {
       seen.of(node).merge(key, seen.of(node).getOrDefault(key, 0L) + 1, Math::max);

@@ -1,6 +1,7 @@
 package io.paceline.simulator.cli;
 
 import io.paceline.simulator.lifeguard.LifeguardReport;
+import io.paceline.simulator.scale.CrashRun;
 import io.paceline.simulator.scale.ScaleReport;
 import io.paceline.simulator.scale.SteadyStateRun;
 import io.paceline.simulator.swarm.SeedRange;
@@ -165,6 +166,27 @@ public final class SimulatorMain implements Callable<Integer> {
         membersMax >= ScaleReport.MEMBERS_MIN,
         "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for scale, got " + membersMax);
     return runExperiment(() -> ScaleReport.run(seed, membersMax, charts.folder, out), charts);
+  }
+
+  @Command(
+      description = "Measures how soon a killed member's instance is hidden, and what that costs.")
+  int crash(
+      @Option(
+              names = "--nodes",
+              paramLabel = "N",
+              defaultValue = "5000",
+              description = "the size of the cluster (default: 5000)")
+          int members,
+      @Option(
+              names = "--seed",
+              paramLabel = "N",
+              defaultValue = "1",
+              description = "the seed (default: 1)")
+          long seed) {
+    require(
+        members >= ScaleReport.MEMBERS_MIN,
+        "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for crash, got " + members);
+    return runExperiment(() -> CrashRun.run(seed, members, out), new Charts());
   }
 
   private boolean runCalm() {

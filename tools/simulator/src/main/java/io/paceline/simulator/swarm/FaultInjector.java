@@ -62,6 +62,7 @@ final class FaultInjector {
     for (VirtualNode node : simulation.nodes()) {
       node.resume();
       node.lag(0);
+      node.rejectStreams(false);
       if (!node.isUp() && random.nextBoolean()) {
         restart.accept(node);
       }
@@ -90,6 +91,8 @@ final class FaultInjector {
       case CLOG -> clog();
       case LOSS_BURST -> lossBurst();
       case LEAVE -> leave();
+      case RESET -> reset();
+      case NAT_TIMEOUT -> pick(up()).forgetWatches();
     }
   }
 
@@ -117,6 +120,15 @@ final class FaultInjector {
               restart.accept(node);
             }
           });
+    }
+  }
+
+  private void reset() {
+    VirtualNode node = pick(up());
+    node.resetWatches();
+    if (random.nextBoolean()) {
+      node.rejectStreams(true);
+      later(Duration.ofSeconds(3), () -> node.rejectStreams(false));
     }
   }
 
@@ -225,7 +237,7 @@ final class FaultInjector {
 
   /** The faults that a swarm can inject. */
   enum Fault {
-    /** A process dies; its system refuses connections. */
+    /** A process dies; its system closes its connections and refuses new ones. */
     CRASH,
     /** A machine vanishes. */
     POWER_LOSS,
@@ -246,6 +258,10 @@ final class FaultInjector {
     /** Many packets are lost everywhere for a while. */
     LOSS_BURST,
     /** A node leaves gracefully. */
-    LEAVE
+    LEAVE,
+    /** The watches of a running node are reset; a firewall may then refuse connections to it. */
+    RESET,
+    /** A NAT silently forgets the watches of a node. */
+    NAT_TIMEOUT
   }
 }

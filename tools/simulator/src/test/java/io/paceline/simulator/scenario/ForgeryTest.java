@@ -12,6 +12,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.ForgeriesHeal;
+import io.paceline.simulator.check.ReachableIsNotHidden;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ final class ForgeryTest {
 
     void run() {
       ForgeriesHeal checker = new ForgeriesHeal(simulation);
+      simulation.watch(new ReachableIsNotHidden(simulation));
       for (int i = random.nextInt(4, 10); i > 0; i--) {
         simulation.addNode("n" + i);
       }

@@ -1,0 +1,71 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Ping;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The watches that peers hold on the local member; see {@link CrashWatches}. They have a budget of
+ * their own, so they neither take the slots of other streams nor are refused because of them.
+ *
+ * <p>A watcher need not be known: it may have learned of the local member first. At the limit, the
+ * oldest watch is closed that is not from a predecessor on the ring.
+ */
+final class AcceptedWatches {
+  private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}
+
+  private final SwimCore core;
+  private final CrashWatches own;
+
+  /** The oldest first. */
+  private final Map<StreamId, Accepted> accepted = new LinkedHashMap<>();
+
+  AcceptedWatches(SwimCore core, CrashWatches own) {
+    this.core = core;
+    this.own = own;
+  }
+
+  void onPing(long nowNanos, StreamId stream, Ping ping) {
+    if (accepted.size() >= SwimLimits.WATCHES_MAX) {
+      evict(nowNanos);
+    }
+    // A watcher renews its watch. One that has lost its host never closes it.
+    DeadlineQueue.Timer expiry =
+        core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
+    accepted.put(stream, new Accepted(ping.sourceNode(), expiry));
+    core.out.keepStream(stream);
+    core.out.reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY));
+  }
+
+  void onStreamEnded(StreamId stream) {
+    Accepted ended = accepted.remove(stream);
+    if (ended != null) {
+      ended.expiry.cancel();
+    }
+  }
+
+  private void evict(long nowNanos) {
+    List<String> expected = own.ring().predecessors(core.localName);
+    StreamId oldest = accepted.keySet().iterator().next();
+    close(
+        accepted.entrySet().stream()
+            .filter(one -> !expected.contains(one.getValue().watcher))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElse(oldest));
+    core.counters.increment(SwimCounter.WATCHES_EVICTED);
+    core.warn(
+        nowNanos,
+        "more than "
+            + SwimLimits.WATCHES_MAX
+            + " peers watch this member; closing the oldest watch");
+  }
+
+  private void close(StreamId stream) {
+    onStreamEnded(stream);
+    core.out.closeStream(stream);
+  }
+}

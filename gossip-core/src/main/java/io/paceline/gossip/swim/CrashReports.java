@@ -1,0 +1,227 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
+import io.paceline.ratelimit.TokenBucket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Decides that a member has crashed, within milliseconds (ADR 97). That needs two things:
+ *
+ * <ol>
+ *   <li>Two watchers report that their {@linkplain CrashWatches watch} broke, and that their pings
+ *       then failed. One is enough if the member has no other peer.
+ *   <li>The local member's own pings fail too. Reports are not signed, so one peer can write both.
+ * </ol>
+ *
+ * <p>A report has no effect, and is not forwarded, before the local check has failed. It then
+ * counts as an ordinary suspicion, which is all that Serf members get. Only its timer declares
+ * death.
+ */
+final class CrashReports {
+  /** Each member forwards once, so one in e^16 is missed. It is left with the suspicion. */
+  private static final int FANOUT = 16;
+
+  /** A check pings once in each step. A step is this part of the probe timeout: 10 ms on a LAN. */
+  private static final int STEPS_PER_PROBE_TIMEOUT = 50;
+
+  /** A firewall can refuse TCP for a live process, whose ack over UDP takes a little longer. */
+  private static final int STEPS_IF_REFUSED = 2;
+
+  /** The address of a container may vanish with its process, and then nothing is refused. */
+  private static final int STEPS_IF_SILENT = 5;
+
+  private final SwimCore core;
+  private final Membership membership;
+  private final PendingPings pings;
+  private final Supplier<WatchRing> ring;
+  private final Map<String, Check> checks = new HashMap<>(); // looked up, never iterated
+  private final TokenBucket reportedChecks =
+      new TokenBucket(SwimLimits.CRASH_CHECKS_PER_SECOND, SwimLimits.CRASH_CHECKS_BURST);
+
+  CrashReports(SwimCore core, Membership membership, PendingPings pings, Supplier<WatchRing> ring) {
+    this.core = core;
+    this.membership = membership;
+    this.pings = pings;
+    this.ring = ring;
+  }
+
+  // ---- inputs ----
+
+  /** The back-off of the watch limits how often this happens. */
+  void onWatchBroken(String name, long nowNanos) {
+    SwimMember member = core.table.get(name);
+    if (member != null && isCandidate(member)) {
+      check(nowNanos, member).onReport(nowNanos, core.localName);
+    }
+  }
+
+  /** A report about another incarnation, or about a member without watches, is only a suspicion. */
+  void onReport(long nowNanos, PeerAddress from, Suspect report) {
+    SwimMember member = core.table.get(report.node());
+    if (member == null || member.incarnation() != report.incarnation() || !isCandidate(member)) {
+      membership.onSuspect(
+          nowNanos, from, new Suspect(report.incarnation(), report.node(), report.from()));
+    } else if (isPeerOf(member, report.from()) && hasRoom(nowNanos, member)) {
+      check(nowNanos, member).onReport(nowNanos, report.from());
+    }
+  }
+
+  /** Evidence is bound to an incarnation at an address, and ends with them. */
+  void onMember(SwimMember member) {
+    Check check = checks.get(member.name());
+    if (check != null && !check.isAbout(member)) {
+      check.drop();
+    }
+  }
+
+  private boolean isCandidate(SwimMember member) {
+    return core.uses(Mechanism.CRASH_WATCHES)
+        && ring.get().contains(member.name())
+        && !core.isLocal(member.name())
+        && core.delegate.isWatched(member);
+  }
+
+  private boolean isPeerOf(SwimMember member, String watcher) {
+    return ring.get().contains(watcher) && !watcher.equals(member.name()) && !core.isLocal(watcher);
+  }
+
+  private boolean hasRoom(long nowNanos, SwimMember member) {
+    if (checks.containsKey(member.name()) || reportedChecks.tryTake(nowNanos)) {
+      return true;
+    }
+    core.counters.increment(SwimCounter.CRASH_REPORTS_REFUSED);
+    core.warn(nowNanos, "too many crash reports; leaving further members to the regular probes");
+    return false;
+  }
+
+  private Check check(long nowNanos, SwimMember member) {
+    Check check = checks.get(member.name());
+    if (check == null) {
+      check = new Check(member);
+      checks.put(member.name(), check);
+      check.begin(nowNanos);
+    }
+    return check;
+  }
+
+  /** At least two round trips, and longer while the local member is slow itself (Lifeguard). */
+  private long stepNanos() {
+    long timeoutNanos = core.config.probe().timeout().toNanos();
+    long stepNanos =
+        Math.max(timeoutNanos / STEPS_PER_PROBE_TIMEOUT, 2 * core.roundTrips.medianNanos());
+    return core.health.scale(stepNanos);
+  }
+
+  /** The evidence about one member: the local pings, and the watchers that have reported it. */
+  private final class Check {
+    private final SwimMember member;
+    private final PendingPing ping;
+    private final List<String> watchers = new ArrayList<>();
+    private int steps;
+    private boolean refused;
+    private boolean failed;
+
+    Check(SwimMember member) {
+      this.member = member;
+      this.ping = pings.addCrashCheck(member.name(), member.address());
+    }
+
+    boolean isAbout(SwimMember latest) {
+      return latest.state().isUp()
+          && !latest.crashed()
+          && latest.incarnation() == member.incarnation()
+          && latest.address().equals(member.address());
+    }
+
+    /** Only an ack counts, not a connection: the listener of a dying process still accepts. */
+    void begin(long nowNanos) {
+      ping.whenAcked((now, from, ack) -> onAck());
+      ping.whenStreamEnded(now -> refused = true);
+      ping.sendTcp();
+      step(nowNanos);
+    }
+
+    /** Each step starts when the last one ends, so a pause of this process uses up only one. */
+    private void step(long nowNanos) {
+      if (steps++ < (refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT)) {
+        ping.sendUdp();
+        ping.timeoutAt(nowNanos + stepNanos(), this::step);
+      } else {
+        failed = true;
+        ping.end();
+        conclude(nowNanos, List.copyOf(watchers));
+      }
+    }
+
+    private void onAck() {
+      core.counters.increment(SwimCounter.CRASHES_DISPROVED);
+      drop();
+    }
+
+    void drop() {
+      checks.remove(member.name());
+      ping.end();
+    }
+
+    void onReport(long nowNanos, String watcher) {
+      if (watchers.size() < WatchRing.WATCHERS && !watchers.contains(watcher)) {
+        watchers.add(watcher);
+        if (failed) {
+          conclude(nowNanos, List.of(watcher));
+        }
+      }
+    }
+
+    /** The pings have failed, and these reports have not had their effect yet. */
+    private void conclude(long nowNanos, List<String> newWatchers) {
+      for (String watcher : newWatchers) {
+        membership.onSuspect(
+            nowNanos, null, new Suspect(member.incarnation(), member.name(), watcher));
+      }
+      SwimMember suspect = core.table.get(member.name());
+      if (suspect == null || suspect.state() != SwimState.SUSPECT) {
+        drop(); // it has no incarnation left to refute with
+        return;
+      }
+      List<String> expected = ring.get().predecessors(member.name());
+      if (watchers.size() >= Math.min(2, expected.size())) {
+        membership.onCrashed(nowNanos, suspect, watchers);
+        send(expected);
+      } else if (newWatchers.contains(core.localName)) {
+        send(expected);
+      }
+    }
+
+    /** The other watchers always get the reports, so that two meet. The member can refute them. */
+    private void send(List<String> otherWatchers) {
+      Set<String> receivers = new LinkedHashSet<>(otherWatchers);
+      receivers.addAll(ring.get().random(core.random, FANOUT));
+      receivers.add(member.name());
+      receivers.remove(core.localName);
+      for (String name : receivers) {
+        SwimMember receiver = core.table.get(name);
+        if (receiver != null) {
+          core.out.packet(receiver.address(), reports(), false);
+        }
+      }
+    }
+
+    private List<Message> reports() {
+      List<Message> reports = new ArrayList<>();
+      for (String watcher : watchers) {
+        reports.add(new Suspect(member.incarnation(), member.name(), watcher, true));
+      }
+      return reports;
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches that the local member holds: idle connections to its successors on the {@link
+ * WatchRing}, which the kernel closes when their process dies (ADR 97). A watch is a TCP ping whose
+ * stream stays open after the ack. {@link CrashReports} decides what a broken one means.
+ */
+final class CrashWatches {
+  /**
+   * The longest life of a watch. A NAT may forget an idle connection without telling either side,
+   * Azure's after four minutes.
+   */
+  static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(210);
+
+  private static final long RENEWAL_JITTER_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** A watch that lasted this long starts the back-off again. */
+  private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final SwimCore core;
+  private final PendingPings pings;
+  private final ObjLongConsumer<String> onBroken;
+  private final Map<String, Watch> watches = new LinkedHashMap<>();
+  private WatchRing ring = WatchRing.EMPTY;
+  private boolean changed;
+
+  /**
+   * @param onBroken gets the member whose watch has ended after its ack, and the time
+   */
+  CrashWatches(SwimCore core, PendingPings pings, ObjLongConsumer<String> onBroken) {
+    this.core = core;
+    this.pings = pings;
+    this.onBroken = onBroken;
+  }
+
+  WatchRing ring() {
+    return ring;
+  }
+
+  void preload(WatchRing members) {
+    ring = members;
+  }
+
+  /** A crashed member leaves the ring at once, so that its successors get a new watcher. */
+  void onMember(SwimMember member) {
+    boolean takesPart =
+        member.state().isUp() && !member.crashed() && core.delegate.supportsWatches(member);
+    ring = takesPart ? ring.with(member.name()) : ring.without(member.name());
+    changed = true;
+  }
+
+  /** Opens and closes watches to match the ring; once per input, which may add many members. */
+  void reconcile() {
+    if (!changed) {
+      return;
+    }
+    changed = false;
+    Map<String, PeerAddress> wanted = wanted();
+    for (Watch watch : new ArrayList<>(watches.values())) {
+      if (!wanted.remove(watch.member, watch.address)) {
+        watches.remove(watch.member);
+        watch.close();
+      }
+    }
+    for (Map.Entry<String, PeerAddress> one : wanted.entrySet()) {
+      Watch watch = new Watch(one.getKey(), one.getValue());
+      watches.put(watch.member, watch);
+      watch.open();
+    }
+  }
+
+  private Map<String, PeerAddress> wanted() {
+    boolean watching = core.uses(Mechanism.CRASH_WATCHES) && ring.contains(core.localName);
+    Map<String, PeerAddress> wanted = new LinkedHashMap<>();
+    for (String name : watching ? ring.successors(core.localName) : List.<String>of()) {
+      SwimMember member = core.table.get(name);
+      if (member != null && core.delegate.isWatched(member)) {
+        wanted.put(name, member.address());
+      }
+    }
+    return wanted;
+  }
+
+  /** One watched member: the connection is being opened, is open, or waits for a retry. */
+  private final class Watch {
+    final String member;
+    final PeerAddress address;
+    private @Nullable PendingPing ping;
+    private @Nullable Long ackedNanos;
+    private long backoffNanos;
+
+    Watch(String member, PeerAddress address) {
+      this.member = member;
+      this.address = address;
+    }
+
+    void open() {
+      close();
+      PendingPing opened = pings.addWatch(member, address);
+      ping = opened;
+      ackedNanos = null;
+      opened.whenAcked(
+          (now, from, ack) -> {
+            if (from == null) {
+              onAck(now, opened);
+            }
+          });
+      opened.whenStreamEnded(now -> onEnded(now, opened));
+      opened.sendTcp();
+    }
+
+    void close() {
+      if (ping != null) {
+        ping.end();
+      }
+    }
+
+    private void onAck(long nowNanos, PendingPing opened) {
+      ackedNanos = nowNanos;
+      opened.keepStream();
+      long lifeNanos = RENEWAL_NANOS - core.random.nextLong(RENEWAL_JITTER_NANOS);
+      opened.timeoutAt(nowNanos + lifeNanos, now -> onRenewal());
+      core.counters.increment(SwimCounter.WATCHES_OPENED);
+    }
+
+    private void onRenewal() {
+      backoffNanos = 0;
+      open();
+    }
+
+    /** A connection that was never acked is no evidence: a firewall may refuse it. */
+    private void onEnded(long nowNanos, PendingPing opened) {
+      Long sinceNanos = ackedNanos;
+      boolean wasStable = sinceNanos != null && nowNanos - sinceNanos >= STABLE_NANOS;
+      long firstNanos = core.config.gossip().interval().toNanos();
+      backoffNanos =
+          Math.min(RENEWAL_NANOS, Math.max(firstNanos, wasStable ? 0 : 2 * backoffNanos));
+      opened.timeoutAt(nowNanos + backoffNanos, now -> open());
+      if (sinceNanos != null) {
+        core.counters.increment(SwimCounter.WATCHES_BROKEN);
+        onBroken.accept(member, nowNanos);
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.collect.SortedTree;
+import io.paceline.hash.StableHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The members that take part in watches, ordered by the hash of their name. Each one watches its
+ * {@value #WATCHERS} successors. The hash separates members with similar names, which tend to share
+ * a host and to restart together. Immutable, so that simulated engines can share it (ADR 51).
+ */
+public final class WatchRing {
+  /** Two reports are needed, so one watcher may crash together with the member. */
+  static final int WATCHERS = 3;
+
+  static final WatchRing EMPTY = new WatchRing(SortedTree.empty());
+
+  private final SortedTree<Long, String> names;
+
+  private WatchRing(SortedTree<Long, String> names) {
+    this.names = names;
+  }
+
+  /** A ring of these members. */
+  public static WatchRing of(List<String> members) {
+    WatchRing ring = EMPTY;
+    for (String name : members) {
+      ring = ring.with(name);
+    }
+    return ring;
+  }
+
+  WatchRing with(String name) {
+    return contains(name) ? this : new WatchRing(names.with(StableHash.of(name), name));
+  }
+
+  WatchRing without(String name) {
+    return contains(name) ? new WatchRing(names.without(StableHash.of(name))) : this;
+  }
+
+  boolean contains(String name) {
+    return name.equals(names.get(StableHash.of(name)));
+  }
+
+  /** The members that this one watches. */
+  List<String> successors(String name) {
+    return neighbours(name, position(name) + (contains(name) ? 1 : 0), 1);
+  }
+
+  /** The members that watch this one. */
+  List<String> predecessors(String name) {
+    return neighbours(name, position(name) - 1, -1);
+  }
+
+  /** Up to {@code count} different members, at random. */
+  List<String> random(RandomGenerator random, int count) {
+    return names.random(random, count, name -> true);
+  }
+
+  private int position(String name) {
+    return names.range(Long.MIN_VALUE, StableHash.of(name)).size();
+  }
+
+  private List<String> neighbours(String name, int first, int step) {
+    List<String> all = names.values();
+    int count = Math.min(WATCHERS, all.size() - (contains(name) ? 1 : 0));
+    List<String> found = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      found.add(all.get(Math.floorMod(first + i * step, all.size())));
+    }
+    return found;
+  }
+}

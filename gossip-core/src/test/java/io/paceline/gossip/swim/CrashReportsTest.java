@@ -1,0 +1,203 @@
+package io.paceline.gossip.swim;
+
+import static io.paceline.gossip.swim.TestEngine.A;
+import static io.paceline.gossip.swim.TestEngine.B;
+import static io.paceline.gossip.swim.TestEngine.C;
+import static io.paceline.gossip.swim.TestEngine.D;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.RecordingOutbox.Opened;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Watches and crash reports at one of four members, which watches all others; LAN timing. */
+class CrashReportsTest {
+  private final TestEngine a = new TestEngine();
+
+  @BeforeEach
+  void join() {
+    a.delegate.watches = true;
+    a.swim.updateMeta(0, Bytes.EMPTY); // puts the local member on the ring
+    a.knows("b", "c", "d").pass(1);
+  }
+
+  private List<Opened> streamsToB(boolean watch) {
+    return a.out.opened.stream()
+        .filter(
+            one -> one.to().equals(B) && one.first() instanceof Ping ping && ping.watch() == watch)
+        .toList();
+  }
+
+  private Opened lastToB(boolean watch) {
+    List<Opened> all = streamsToB(watch);
+    return all.get(all.size() - 1);
+  }
+
+  private void ack(Opened stream) {
+    a.swim.onStream(
+        a.nowNanos, stream.stream(), new Ack(((Ping) stream.first()).seqNo(), Bytes.EMPTY));
+  }
+
+  private void end(Opened stream, CloseReason reason) {
+    a.swim.onStreamClosed(a.nowNanos, stream.stream(), reason);
+  }
+
+  private void breakWatch() {
+    ack(lastToB(true));
+    end(lastToB(true), CloseReason.CLOSED_BY_PEER);
+  }
+
+  private void report(long incarnation, String... watchers) {
+    for (String watcher : watchers) {
+      a.receive(C, new Suspect(incarnation, "b", watcher, true));
+    }
+  }
+
+  private List<Suspect> reportsSent() {
+    return a.out.messagesTo(D, Suspect.class).stream().filter(Suspect::crash).toList();
+  }
+
+  @Test
+  void one_broken_watch_is_reported_but_hides_nothing_before_a_second_report() {
+    breakWatch();
+    end(lastToB(false), CloseReason.CONNECT_FAILED);
+    a.pass(20);
+    assertThat(reportsSent()).containsExactly(new Suspect(1, "b", "a", true));
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    assertThat(a.member("b").crashed()).isFalse();
+
+    report(1, "c");
+    assertThat(a.member("b").crashed()).isTrue();
+  }
+
+  @Test
+  void a_refused_watch_that_was_never_acked_is_no_evidence() {
+    end(lastToB(true), CloseReason.CONNECT_FAILED);
+    a.pass(100);
+    assertThat(streamsToB(false)).isEmpty();
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void an_ack_over_udp_clears_a_member_whose_firewall_resets_and_refuses_tcp() {
+    breakWatch();
+    end(lastToB(false), CloseReason.CONNECT_FAILED);
+    a.pass(15);
+    a.ackLastPingAt(B);
+    a.pass(100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    assertThat(reportsSent()).isEmpty();
+  }
+
+  @Test
+  void an_ack_over_tcp_clears_a_member_whose_datagrams_are_lost() {
+    report(1, "c", "d");
+    a.pass(45);
+    ack(lastToB(false));
+    a.pass(100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void a_dying_listener_that_accepts_and_then_resets_does_not_clear_the_member() {
+    report(1, "c", "d");
+    a.pass(5);
+    end(lastToB(false), CloseReason.IO_ERROR);
+    a.pass(15);
+    assertThat(a.member("b").crashed()).isTrue();
+  }
+
+  @Test
+  void reports_have_no_effect_and_are_not_forwarded_before_the_local_check_fails() {
+    report(1, "c", "d");
+    a.pass(49);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    assertThat(a.out.messages(Suspect.class)).isEmpty();
+    a.pass(1);
+    assertThat(a.member("b").crashed()).isTrue();
+    assertThat(reportsSent()).extracting(Suspect::from).containsExactly("c", "d");
+  }
+
+  @Test
+  void a_pause_of_the_local_process_does_not_fail_a_check() {
+    report(1, "c", "d");
+    a.nowNanos += 300_000_000;
+    a.swim.onDeadline(a.nowNanos);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void only_two_different_peers_make_two_reports() {
+    report(1, "c", "c", "b", "a", "stranger");
+    a.pass(100);
+    assertThat(a.member("b").crashed()).isFalse();
+    assertThat(reportsSent()).isEmpty();
+  }
+
+  @Test
+  void reports_about_an_earlier_incarnation_do_not_count() {
+    report(1, "c");
+    a.receive(B, TestEngine.alive(2, "b"));
+    report(1, "c", "d");
+    a.pass(100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void the_local_member_refutes_a_report_about_itself() {
+    long incarnation = a.member("a").incarnation();
+    a.receive(C, new Suspect(incarnation, "a", "c", true));
+    assertThat(a.member("a").incarnation()).isEqualTo(incarnation + 1);
+  }
+
+  @Test
+  void a_flood_of_reports_starts_a_limited_number_of_checks() {
+    for (int i = 0; i < 1_000; i++) {
+      report(1, "c");
+      a.ackLastPingAt(B);
+    }
+    assertThat(streamsToB(false)).hasSize(SwimLimits.CRASH_CHECKS_BURST);
+    assertThat(a.swim.counters().count(SwimCounter.CRASH_REPORTS_REFUSED))
+        .isEqualTo(1_000 - SwimLimits.CRASH_CHECKS_BURST);
+  }
+
+  @Test
+  void a_watch_that_is_reset_again_and_again_backs_off() {
+    for (long waitMillis : List.of(200L, 400L, 800L, 1_600L)) {
+      int opened = streamsToB(true).size();
+      breakWatch();
+      a.ackLastPingAt(B);
+      a.passAcking(waitMillis - 1, true, false);
+      assertThat(streamsToB(true)).hasSize(opened);
+      a.pass(1);
+      assertThat(streamsToB(true)).hasSize(opened + 1);
+    }
+  }
+
+  @Test
+  void beyond_the_budget_the_oldest_watch_of_a_stranger_is_closed() {
+    a.swim.onStream(0, new StreamId(false, 0), new Ping(1, "a", "b", B, A, true));
+    IntStream.rangeClosed(1, SwimLimits.WATCHES_MAX)
+        .forEach(
+            i ->
+                a.swim.onStream(
+                    0, new StreamId(false, i), new Ping(1, "a", "x" + i, null, A, true)));
+    assertThat(a.out.kept).hasSize(SwimLimits.WATCHES_MAX + 1);
+    assertThat(a.out.closed).containsExactly(new StreamId(false, 1));
+    assertThat(a.swim.counters().count(SwimCounter.WATCHES_EVICTED)).isEqualTo(1);
+  }
+
+  @Test
+  void a_watch_for_another_name_is_not_kept() {
+    a.swim.onStream(0, new StreamId(false, 1), new Ping(1, "z", "b", B, A, true));
+    assertThat(a.out.kept).isEmpty();
+    assertThat(a.out.closed).containsExactly(new StreamId(false, 1));
+  }
+}

@@ -1,0 +1,92 @@
+package io.paceline.simulator.check;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.simulator.Checker;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.VirtualNode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * No node hides the instances of a member that it can reach (ADR 97). The member must be
+ * {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the node
+ * pinged it. Hiding is complete, and causes no denial: the member's services are not current
+ * afterwards.
+ */
+public final class ReachableIsNotHidden implements Checker {
+  private final Simulation simulation;
+
+  /** The members that each node has pinged in vain since their last refutation. */
+  private final PerNode<Set<String>> missed = new PerNode<>(HashSet::new);
+
+  private boolean hiding;
+
+  public ReachableIsNotHidden(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  @Override
+  public void onStarted(VirtualNode node) {
+    missed.forget(node);
+  }
+
+  @Override
+  public void onSent(VirtualNode node, List<Message> parts) {
+    if (parts.get(0) instanceof Ping ping && ping.target() != null && !reaches(node, ping.node())) {
+      missed.of(node).add(ping.node());
+    }
+  }
+
+  @Override
+  public void onMembership(VirtualNode node, MembershipEvent event) {
+    Member member = event.member();
+    if (!member.suspect()) {
+      missed.of(node).remove(member.name());
+    } else if (member.crashed()) {
+      hiding = true;
+      if (!missed.of(node).contains(member.name()) && reaches(node, member.name())) {
+        throw simulation.broken(
+            node, "hides the instances of " + member.name() + ", which it can reach");
+      }
+    }
+  }
+
+  @Override
+  public void onCatalogChanged(VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {
+    if (hiding) {
+      hiding = false;
+      for (ServiceView view : before.services()) {
+        ServiceView now = after.service(view.service());
+        if (hasCrashed(now, after)) {
+          throw simulation.broken(node, "shows an instance of a crashed member: " + now);
+        }
+        if (hasCrashed(view, after) && now.freshness().isCurrent()) {
+          throw simulation.broken(node, "hides an instance, and stays current: " + now);
+        }
+      }
+    }
+  }
+
+  private static boolean hasCrashed(ServiceView view, CatalogSnapshot catalog) {
+    return view.entries().stream()
+        .map(ServiceEntry::node)
+        .map(owner -> catalog.node(owner.name()))
+        .flatMap(Optional::stream)
+        .anyMatch(NodeEntry::crashed);
+  }
+
+  /** A forger also invents names. */
+  private boolean reaches(VirtualNode node, String member) {
+    return simulation.nodes().stream()
+        .anyMatch(other -> other.name().equals(member) && simulation.isReachable(node, other));
+  }
+}
