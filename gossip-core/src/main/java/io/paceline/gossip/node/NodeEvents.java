@@ -9,6 +9,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.storage.NodeStore;
@@ -19,8 +20,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +47,12 @@ public final class NodeEvents implements EngineOwner {
   private final CatalogArrival arrival = new CatalogArrival();
   private final QueryTracker queries = new QueryTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
+
+  /**
+   * The user events of listeners that wait for the engine's thread, which reads its socket first.
+   */
+  private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
+
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private final CountDownLatch leftOrClosed = new CountDownLatch(1);
@@ -107,6 +116,7 @@ public final class NodeEvents implements EngineOwner {
       }
     } else if (event instanceof EngineEvent.UserEventReceived received) {
       feeds.forEach(feed -> feed.offer(received.event()));
+      earlyEvents.values().forEach(early -> early.add(received.event()));
     } else if (event instanceof EngineEvent.QueryReceived received) {
       queries.onQuery(received.query());
     } else if (event instanceof EngineEvent.QueryProgressed progressed) {
@@ -210,10 +220,12 @@ public final class NodeEvents implements EngineOwner {
             requireNonNull(listener, "listener"),
             new OffLoopExecutor(driver, executor),
             closed -> driver.execute(() -> feeds.remove(closed)));
+    earlyEvents.put(feed, new ArrayList<>());
     driver
         .execute(() -> add(feed))
         .exceptionally(
             stopped -> {
+              earlyEvents.remove(feed);
               offerNameLost(feed);
               return null;
             });
@@ -227,6 +239,7 @@ public final class NodeEvents implements EngineOwner {
         feed.offer(MembershipEvent.Joined.of(member));
       }
     }
+    requireNonNull(earlyEvents.remove(feed)).forEach(feed::offer);
     feeds.add(feed);
     offerNameLost(feed);
   }
