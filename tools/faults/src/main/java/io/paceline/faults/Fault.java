@@ -21,6 +21,8 @@ enum Fault {
   /** SIGKILL, for shorter or longer than peers need to notice. */
   KILL(Scope.DATACENTER, at -> at.mortal().machine().stopped("KILL", at.hold(0, 30))),
 
+  /** SIGKILL of an embedded member, whose peers are calm and so can hide its instances at once. */
+  CRASH(Scope.DATACENTER, Fault::crash),
   /** A graceful leave, and a later start. */
   LEAVE(Scope.DATACENTER, at -> at.mortal().machine().stopped("TERM", at.hold(0, 10))),
 
@@ -114,6 +116,13 @@ enum Fault {
   Fault(Scope scope, Script script) {
     this.scope = scope;
     this.script = script;
+  }
+
+  /** After the previous fault, the watches need some seconds to return. */
+  private static void crash(Scene at) throws IOException {
+    Machine machine = at.member(Role.EMBEDDED).machine();
+    at.hold(11, 11).run();
+    machine.stopped("KILL", at.hold(3, 8));
   }
 
   private static void reboot(Scene at) throws IOException {

@@ -12,7 +12,7 @@ class FaultInjectionIT {
 
   /** As many as two minutes have room for. Longer runs inject all (README.md). */
   private static final String FAULTS =
-      "kill,leave,restart,reboot,pause,start-cut-off,new-address,full-disk,hanging-checks,"
+      "kill,crash,leave,restart,reboot,pause,start-cut-off,new-address,full-disk,hanging-checks,"
           + "unique-names,rotate-key,wan-cut,rotate-certificates,consul-leader-killed";
 
   @Test

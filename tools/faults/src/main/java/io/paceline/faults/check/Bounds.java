@@ -5,6 +5,9 @@ public final class Bounds {
   /** Until a member has declared a silent peer dead, or has noticed that it is cut off itself. */
   static final long DETECTION_MILLIS = 15_000;
 
+  /** Until the peers of an embedded member have hidden its instances, on a busy machine. */
+  static final long CRASH_MILLIS = 1_000;
+
   /** Until a member and its peers see each other as alive again after an outage. */
   static final long REJOIN_MILLIS = 10_000;
 

@@ -16,6 +16,7 @@ public final class Verdict {
       List.of(
           new NoFalseDenial(),
           new NoDeadInstance(),
+          new CrashIsHidden(),
           new ViewsConverge(),
           new ResourcesReturn(),
           new MembersKeepRunning());

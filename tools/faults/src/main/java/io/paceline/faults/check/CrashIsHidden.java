@@ -1,0 +1,87 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * When the process of an embedded member ends, its instances leave all answers in its datacenter
+ * long before it is declared dead, even the answers that are marked as stale. That needs watches,
+ * so it applies if no member of that datacenter had an outage shortly before.
+ */
+final class CrashIsHidden implements Guarantee {
+  @Override
+  public String name() {
+    return "a crash is hidden at once";
+  }
+
+  /** Few faults end an embedded member, so a run in which none does has no gap. */
+  @Override
+  public Findings check(GroundTruth truth) {
+    long checked = 0;
+    List<Violation> violations = new ArrayList<>();
+    for (Outage down : truth.facts(Outage.class).filter(one -> isWatchedEnd(truth, one)).toList()) {
+      List<String> peers = truth.peers(down.host());
+      for (Answered answer :
+          truth.facts(Answered.class).filter(one -> isDue(one, down, peers)).toList()) {
+        for (Instance instance : truth.instances(answer.service())) {
+          if (instance.owner().equals(down.host())) {
+            checked++;
+            if (answer.reply().endpoints().stream()
+                .anyMatch(one -> one.port() == instance.port())) {
+              String reason =
+                  instance + " died with its member at " + Timeline.time(down.atMillis());
+              violations.add(new Violation(answer, reason, List.of(instance)));
+            }
+          }
+        }
+      }
+    }
+    return new Findings(checked, violations, List.of());
+  }
+
+  private static boolean isWatchedEnd(GroundTruth truth, Outage outage) {
+    return outage.kind() == Outage.Kind.DOWN
+        && isEmbedded(truth, outage.host())
+        && wasCalm(truth, outage);
+  }
+
+  private static boolean isEmbedded(GroundTruth truth, String host) {
+    return truth
+        .facts(Watching.class)
+        .map(Watching::observer)
+        .anyMatch(observer -> observer.host().equals(host) && observer.api() == Observer.Api.JAVA);
+  }
+
+  /** The member's own stop is recorded as unreachable too, from just before it is down. */
+  private static boolean wasCalm(GroundTruth truth, Outage down) {
+    List<String> hosts = new ArrayList<>(truth.peers(down.host()));
+    hosts.add(down.host());
+    return truth.outages(hosts.toArray(String[]::new)).stream()
+        .filter(other -> !other.equals(down) && !isStopOf(down, other))
+        .filter(
+            other ->
+                other.atMillis()
+                    < Math.min(down.untilMillis(), down.atMillis() + Bounds.CRASH_MILLIS))
+        .allMatch(other -> other.untilMillis() + Bounds.REJOIN_MILLIS < down.atMillis());
+  }
+
+  private static boolean isStopOf(Outage down, Outage other) {
+    return other.host().equals(down.host())
+        && other.kind() == Outage.Kind.UNREACHABLE
+        && other.untilMillis() >= down.untilMillis();
+  }
+
+  /** Only until the timer takes over: other faults may have begun by then. */
+  private static boolean isDue(Answered answer, Outage down, List<String> peers) {
+    return answer.observer().isMember()
+        && peers.contains(answer.observer().host())
+        && answer.atMillis() >= down.atMillis() + Bounds.CRASH_MILLIS
+        && answer.untilMillis()
+            < Math.min(down.untilMillis(), down.atMillis() + Bounds.DETECTION_MILLIS);
+  }
+}

@@ -1,0 +1,45 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
+import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Observer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CrashIsHiddenTest {
+  private static final Guarantee GUARANTEE = new CrashIsHidden();
+
+  /** The owner is down from 60 to 70 s. Only an embedded member has a Java client. */
+  private static HandMadeHistory killed(Observer.Api atOwner) {
+    return new HandMadeHistory()
+        .add(new Watching(0, new Observer("owner", "paris", atOwner), List.of("web")))
+        .outage(60, 72, "owner", Outage.Kind.UNREACHABLE)
+        .outage(60, 70, "owner", Outage.Kind.DOWN)
+        .outage(70, 72, "owner", Outage.Kind.STARTING)
+        .answers(PEER, SHOWN, 60, 61, 71)
+        .answers(PEER, STALE, 62)
+        .answers(PEER, UNKNOWN, 63);
+  }
+
+  @Test
+  void no_answer_has_the_instance_of_a_killed_application_after_a_second_not_even_a_stale_one() {
+    assertThat(killed(Observer.Api.JAVA).violations(GUARANTEE)).containsExactly(61, 62);
+  }
+
+  @Test
+  void the_instances_of_an_agent_may_stay() {
+    assertThat(killed(Observer.Api.HTTP).violations(GUARANTEE)).isEmpty();
+  }
+
+  @Test
+  void it_does_not_apply_just_after_an_outage_of_a_watcher() {
+    HandMadeHistory history = killed(Observer.Api.JAVA).outage(50, 55, "peer", Outage.Kind.CUT_OFF);
+    assertThat(history.violations(GUARANTEE)).isEmpty();
+  }
+}
