@@ -10,16 +10,17 @@ import org.xbill.DNS.Type;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * The README's first command. It starts three peers, each in a process of its own, registers a
- * service at two of them and queries the third for its SRV and TXT records. Then it kills the owner
- * of one instance and shows the response without it. The other two peers keep running until Ctrl-C;
- * with {@code --exit} the program ends instead.
+ * The README's first command. It starts two agents and an application with the library, each in a
+ * process of its own, registers a service at two of them and queries the third for its SRV and TXT
+ * records. Then it kills the application and shows the response without it. The other two peers
+ * keep running until Ctrl-C; with {@code --exit} the program ends instead.
  */
 public final class Demo {
   private static final int FIRST_PORT = 8081;
   private static final int SECOND_PORT = 8082;
   private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
-  private static final long QUERY_EVERY_MILLIS = 50;
+  private static final long QUERY_EVERY_MILLIS = 5;
+  private static final long READING_MILLIS = 2_000;
 
   private Demo() {}
 
@@ -31,7 +32,8 @@ public final class Demo {
     step("Three peers, each in a process of its own:");
     try (Peer first = Peer.start("peer-1", List.of());
         Peer second = Peer.start("peer-2", List.of("--join", first.gossip()));
-        Peer third = Peer.start("peer-3", List.of("--join", first.gossip()))) {
+        DemoApplication third =
+            DemoApplication.start("peer-3", first.gossip(), SECOND_PORT, "/cart/v2")) {
       run(first, second, third);
       if (args.length == 0) {
         keepRunning(first);
@@ -39,19 +41,20 @@ public final class Demo {
     }
   }
 
-  private static void run(Peer first, Peer second, Peer third)
+  private static void run(Peer first, Peer second, DemoApplication third)
       throws IOException, InterruptedException, TimeoutException {
     second.register("web", FIRST_PORT, "/cart");
-    third.register("web", SECOND_PORT, "/cart/v2");
     SrvQuery question = new SrvQuery(first.dns(), "_web._tcp.service.consul");
     await(question, List.of(FIRST_PORT, SECOND_PORT));
     step("\npeer-2 and peer-3 registered \"web\"; peer-1 answers for it:");
     show(question);
 
+    Thread.sleep(READING_MILLIS);
+    long killedNanos = System.nanoTime();
     third.kill();
-    step("\npeer-3 was killed (SIGKILL). Waiting for peer-1 to detect it ...");
-    long millis = await(question, List.of(FIRST_PORT));
-    step(String.format("After %.1f s the answer is", millis / 1000.0));
+    await(question, List.of(FIRST_PORT));
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
+    step("\npeer-3 was killed (SIGKILL). After " + millis + " ms the answer is");
     show(question);
   }
 
@@ -89,8 +92,8 @@ public final class Demo {
     }
   }
 
-  /** Queries until the response has these ports, and returns how many milliseconds that took. */
-  private static long await(SrvQuery question, List<Integer> ports)
+  /** Queries until the response has these ports. */
+  private static void await(SrvQuery question, List<Integer> ports)
       throws InterruptedException, TimeoutException {
     long start = System.nanoTime();
     while (!question.ports().equals(ports)) {
@@ -99,6 +102,5 @@ public final class Demo {
       }
       Thread.sleep(QUERY_EVERY_MILLIS);
     }
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
   }
 }

@@ -40,7 +40,7 @@ class DemoIT {
       String out = shell.java("-jar", DEMO).awaitOutput("--node peer-4");
       assertThat(shell.run(command(out, "a service by DNS"))).contains(" 8081 ");
       assertThat(shell.run(command(out, "by HTTP"))).contains("\"Port\":8081");
-      assertThat(shell.run(command(out, "why peer-3 failed"))).contains("declared dead");
+      assertThat(shell.run(command(out, "why peer-3 failed"))).contains("crashed");
       shell.start(command(out, "a fourth peer")).awaitOutput("joined through");
     }
   }
