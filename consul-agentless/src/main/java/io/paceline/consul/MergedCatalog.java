@@ -308,7 +308,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     if (!steady && kept.stream().allMatch(critical) && copies.areExpected(service)) {
       return ServiceView.of(service, kept, theirs.freshness().and(NOT_WRITTEN));
     }
-    return complete ? theirs : ServiceView.of(theirs.service(), kept, theirs.freshness().and(copies.freshnessOfOmissions(theirs)));
+    return complete
+        ? theirs
+        : ServiceView.of(
+            theirs.service(), kept, theirs.freshness().and(copies.freshnessOfOmissions(theirs)));
   }
 
   private void forget(String service) {

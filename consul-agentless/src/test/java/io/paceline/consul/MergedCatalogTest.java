@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -229,6 +232,33 @@ final class MergedCatalogTest {
     }
     awaitPorts("api");
     assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
+  }
+
+  @Test
+  void instance_of_a_crashed_member_is_omitted_before_its_death_and_not_denied()
+      throws IOException {
+    server.put("api", "paceline-peer", 80);
+    merge(Set.of());
+    Queue<ServiceView> shown = new ConcurrentLinkedQueue<>();
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      peer.catalog().register(API).join();
+      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  node.metrics().join().stream()
+                      .anyMatch(
+                          one -> one.tags().containsValue("watches_opened") && one.value() > 0));
+      awaitPorts("api", 80);
+      Objects.requireNonNull(merged)
+          .watchLoaded(snapshot -> shown.add(snapshot.service("api")), Runnable::run);
+      peer.shutdown();
+    }
+    await().atMost(PATIENCE).until(() -> shown.stream().anyMatch(ServiceView::isEmpty));
+    assertThat(shown.stream().filter(ServiceView::isEmpty).findFirst())
+        .get()
+        .matches(ServiceView::isUnknown);
   }
 
   @ParameterizedTest

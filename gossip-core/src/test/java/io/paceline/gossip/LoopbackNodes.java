@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.Metric;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,20 @@ public final class LoopbackNodes {
     await(member.name() + " is " + status + " at " + seenBy.name())
         .atMost(PATIENCE)
         .until(() -> seenBy.member(member.name()).map(Member::status).orElse(null) == status);
+  }
+
+  static long swimCount(GossipNode node, String event) {
+    return node.metrics().join().stream()
+        .filter(metric -> metric.tags().containsValue(event))
+        .mapToLong(Metric::value)
+        .sum();
+  }
+
+  /** Waits until peers have accepted this many watches of the node. */
+  public static void awaitWatches(GossipNode node, int count) {
+    await("watches of " + node.name())
+        .atMost(PATIENCE)
+        .until(() -> swimCount(node, "watches_opened") >= count);
   }
 
   static List<String> instances(GossipNode node, String service) {

@@ -304,7 +304,8 @@ final class NodeOperationsTest {
       throws IOException {
     Instant began = Instant.now();
     GossipNode a = start("a");
-    GossipNode b = start("b", a);
+    GossipNode b =
+        start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a); // only probes detect it
     awaitMembers(2, a, b);
     assertThat(a.suspicionHistory("b").join()).isEmpty();
     b.shutdown();

@@ -4,14 +4,14 @@ import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
-import io.paceline.catalog.snapshot.MemberNode;
-import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
@@ -76,7 +76,15 @@ public final class MemberCopies {
    * may yet refute that, so gossip has its services as stale.
    */
   public Freshness freshnessOfOmissions(ServiceView copies) {
-    boolean crashed = copies.entries().stream().anyMatch(copy -> originOf(copy).member().flatMap(gossip::node).filter(NodeEntry::crashed).isPresent());
+    boolean crashed =
+        copies.entries().stream()
+            .anyMatch(
+                copy ->
+                    originOf(copy)
+                        .member()
+                        .flatMap(gossip::node)
+                        .filter(NodeEntry::crashed)
+                        .isPresent());
     return crashed ? gossip.service(copies.service()).freshness() : Freshness.CURRENT;
   }
 
@@ -86,7 +94,13 @@ public final class MemberCopies {
    */
   private boolean isGone(ClusterMember member) {
     return member.status() == Status.LEFT
-        || (member.status() == Status.FAILED && gossip.freshness().isCurrent() && gossip.node(member.name()).filter(MemberNode::isMember).map(NodeEntry::crashed).orElse(true));
+        || (member.status() == Status.FAILED
+            && gossip.freshness().isCurrent()
+            && gossip
+                .node(member.name())
+                .filter(MemberNode::isMember)
+                .map(NodeEntry::crashed)
+                .orElse(true));
   }
 
   private boolean isMember(String name, Predicate<ClusterMember> condition) {

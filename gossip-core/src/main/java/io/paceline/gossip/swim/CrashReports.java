@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.cluster.SuspicionEvent.Kind;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
@@ -159,6 +160,10 @@ final class CrashReports {
       } else {
         failed = true;
         ping.end();
+        String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
+        core.suspicionHistory.add(
+            member.name(),
+            new SuspicionRecord(nowNanos, Kind.PROBE_FAILED, member.incarnation(), "", detail));
         conclude(nowNanos, List.copyOf(watchers));
       }
     }

@@ -95,7 +95,8 @@ class NameConflictTest {
     Node two = net.startAt("two", "n", "b");
     net.run(10);
     a.command(new Command.Join(List.of("b")));
-    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), SECONDS_MAX);
+    // The conflict shows in a push/pull with the other half, and their partners are random.
+    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * SECONDS_MAX);
     Node loser = winner(one).isPresent() ? one : two;
     Node winner = loser == one ? two : one;
     endOf(loser, winner);

@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Interop;
@@ -132,16 +134,27 @@ final class SerfInteropTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
-  void serf_marks_a_killed_jvm_failed(RealProgram serf) throws Exception {
+  void serf_marks_a_killed_jvm_failed_that_its_watchers_report(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
+      GossipNode one = cluster.node("one", config -> config.agent(true).seeds(agent.seed()));
+      GossipNode two = cluster.node("two", config -> config.agent(true).seeds(agent.seed()));
       NodeProcess node = cluster.process("node", agent.seed());
       agent.awaitStatus("node", "alive");
       assertThat(agent.member("node").orElseThrow().tags()).containsEntry("kind", "process");
+      LoopbackNodes.awaitWatches(one, 1);
+      LoopbackNodes.awaitWatches(two, 1);
+      awaitStatus(one, "two", MemberStatus.ALIVE);
 
       node.kill();
 
       agent.awaitStatus("node", "failed");
+      assertThat(one.suspicionHistory("node").join())
+          .extracting(SuspicionEvent::kind)
+          .contains(SuspicionEvent.Kind.CRASHED);
+      assertThat(agent.logLines())
+          .noneMatch(line -> line.contains("[ERR]") && line.contains("decode"));
+      assertThat(agent.member("one").orElseThrow().status()).isEqualTo("alive");
     }
   }
 

@@ -140,6 +140,25 @@ final class PeerStreamTest {
   }
 
   @Test
+  void a_kept_stream_needs_no_slot_and_reports_its_end() throws Exception {
+    RunningDriver driver = driver();
+    driver.engine.onStream =
+        (stream, message) -> {
+          driver.engine.out.keepStream(stream);
+          driver.engine.out.reply(stream, ack(3));
+        };
+    Socket socket = connect(driver);
+    StreamCodec codec = new StreamCodec(WireOptions.plain());
+    socket.getOutputStream().write(codec.encode(ping(3), true));
+    byte[] reply = codec.encode(ack(3), false);
+
+    assertThat(socket.getInputStream().readNBytes(reply.length)).isEqualTo(reply);
+    assertThat(driver.driver.peerStreams()).isZero();
+    socket.close();
+    driver.awaitInput(new Closed(new StreamId(false, 1), CloseReason.CLOSED_BY_PEER)::equals);
+  }
+
+  @Test
   void a_reply_is_not_sent_before_the_engine_has_handled_the_whole_message() throws Exception {
     RunningDriver driver = driver();
     CompletableFuture<Void> replied = new CompletableFuture<>();

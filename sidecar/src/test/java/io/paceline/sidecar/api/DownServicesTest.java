@@ -39,6 +39,14 @@ class DownServicesTest {
   }
 
   @Test
+  void service_is_down_as_soon_as_its_member_has_crashed() {
+    register("web", "a");
+    catalog.remove("web", "a", "web");
+    catalog.putNode(node("a").toBuilder().crashed(true).build());
+    assertThat(down.list()).extracting(Down::service).containsExactly("web");
+  }
+
+  @Test
   void new_instance_ends_the_state_even_if_it_is_deregistered_again() {
     register("web", "a");
     removeWithNode("web", "a");

@@ -65,6 +65,13 @@ final class Mutations {
             ENGINE + "IsolationDetector",
             "isOutnumbered",
             returns(0)),
+        new Mutation(
+            "an ack does not disprove a crash",
+            SWIM + "CrashReports$Check",
+            "onAck",
+            doesNothing()),
+        new Mutation(
+            "hiding causes a denial", CATALOG + "IncompleteServices", "onCrash", doesNothing()),
         new Mutation("a joiner never catches up", CATALOG + "CatchUp", "onSummary", doesNothing()),
         new Mutation(
             "a digest goes on saying what the logs once held",

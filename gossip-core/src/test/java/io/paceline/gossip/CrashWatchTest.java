@@ -1,0 +1,57 @@
+package io.paceline.gossip;
+
+import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.awaitInstances;
+import static io.paceline.gossip.LoopbackNodes.awaitWatches;
+import static io.paceline.gossip.LoopbackNodes.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.SuspicionEvent;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Watches on real sockets (ADR 97). */
+class CrashWatchTest {
+  private final LoopbackNodes nodes = new LoopbackNodes();
+
+  @AfterEach
+  void shutdown() {
+    nodes.shutdown();
+  }
+
+  @Test
+  void a_watch_outlasts_the_stream_timeout_and_its_end_hides_the_instances() throws IOException {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode b = nodes.start(config("b"), a);
+    b.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    awaitInstances(a, "web", "b/web");
+    awaitWatches(a, 1);
+    Duration streamTimeout = config("a").build().tuning().streamTimeout();
+    await()
+        .during(streamTimeout.plusMillis(200))
+        .atMost(PATIENCE)
+        .until(() -> LoopbackNodes.swimCount(a, "watches_broken") == 0);
+
+    b.shutdown();
+
+    awaitInstances(a, "web");
+    assertThat(a.suspicionHistory("b").join())
+        .extracting(SuspicionEvent::kind)
+        .contains(SuspicionEvent.Kind.CRASHED);
+  }
+
+  @Test
+  void an_agent_watches_but_is_not_watched() throws IOException {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode agent = nodes.start(config("agent").agent(true), a);
+    awaitWatches(agent, 1);
+    LoopbackNodes.awaitStatus(a, agent, MemberStatus.ALIVE);
+    assertThat(a.member("agent").orElseThrow().tags()).containsEntry("pl_agent", "1");
+    assertThat(LoopbackNodes.swimCount(a, "watches_opened")).isZero();
+  }
+}
