@@ -48,8 +48,8 @@
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
     <module>adapters/spring-cloud-consul</module>
-    <module>testkit</module>
-    <module>testkit/fakes</module>
+    <module>test-support</module>
+    <module>test-support/fakes</module>
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
@@ -118,12 +118,12 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>testkit</artifactId>
+        <artifactId>test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>testkit-fakes</artifactId>
+        <artifactId>test-support-fakes</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -29,7 +29,7 @@
 
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -103,7 +103,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -138,12 +138,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit-fakes</artifactId>
+      <artifactId>test-support-fakes</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

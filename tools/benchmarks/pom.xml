@@ -61,7 +61,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Compares docs/ARCHITECTURE.md and docs/api.md with the compiled classes of all modules. */
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final String NOT_SHIPPED = "tools|testkit|examples";
+  private static final String NOT_SHIPPED = "tools|test-support|examples";
 
   private static List<Path> modules;
   private static JavaClasses classes;

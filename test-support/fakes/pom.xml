@@ -9,9 +9,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>testkit-fakes</artifactId>
-  <name>Paceline testkit-fakes</name>
-  <description>Catalogs that a test fills by hand. Apart from testkit, which the catalog's own tests need</description>
+  <artifactId>test-support-fakes</artifactId>
+  <name>Paceline test support: fakes</name>
+  <description>Catalogs that a test fills by hand. Apart from test-support, which the catalog's own tests need</description>
 
   <properties>
     <module.name>io.paceline.testing.fakes</module.name>
@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -8,8 +8,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>testkit</artifactId>
-  <name>Paceline testkit</name>
+  <artifactId>test-support</artifactId>
+  <name>Paceline test support</name>
   <description>What the tests of all modules share</description>
 
   <properties>
