@@ -165,13 +165,14 @@ class PacelineTest {
         Paceline b = member(gossip("b").leaveTimeout(Duration.ZERO).seeds(address(a))).start()) {
       a.register("web", 8080);
       eventually(() -> !b.catalog().lookup("web").isEmpty());
+      a.registry().acknowledged().join(); // the first one loads classes, which takes as long
       AtomicBoolean known = new AtomicBoolean();
       b.catalog()
           .watchAll(
               now ->
                   known.set(
                       now.service("web").entries().get(0).instance().drainingUntil().isPresent()),
-              CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
+              CompletableFuture.delayedExecutor(150, TimeUnit.MILLISECONDS));
 
       a.registry().drainAll().join();
 

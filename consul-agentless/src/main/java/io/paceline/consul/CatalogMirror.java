@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,11 +146,13 @@ public final class CatalogMirror implements AutoCloseable {
    */
   public CompletableFuture<Acknowledgements> acknowledged() {
     Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
-    return caughtUp()
-        .thenCompose(carried -> registration.written())
-        .handle((ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing)
-        .completeOnTimeout(missing, Acknowledgements.TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApplyAsync(outcome -> outcome, SharedThreads.EXECUTOR);
+    CompletableFuture<Acknowledgements> written =
+        caughtUp()
+            .thenCompose(carried -> registration.written())
+            .handleAsync(
+                (ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing,
+                SharedThreads.EXECUTOR);
+    return SharedThreads.completeAfter(Acknowledgements.TIME_LIMIT, written, missing);
   }
 
   private void reconcile() {

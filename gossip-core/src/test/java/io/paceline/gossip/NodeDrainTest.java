@@ -60,8 +60,9 @@ final class NodeDrainTest {
   void a_drain_completes_when_the_listeners_of_peers_have_it() throws IOException {
     GossipNode owner = start(config("owner"));
     GossipNode peer = peerOf(owner);
+    owner.catalog().acknowledged().join(); // the first one loads classes, which takes as long
     AtomicBoolean known = new AtomicBoolean();
-    Executor slow = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    Executor slow = CompletableFuture.delayedExecutor(150, TimeUnit.MILLISECONDS);
     peer.catalog().watchAll(snapshot -> known.set(drains(snapshot)), slow);
 
     Acknowledgements outcome = owner.catalog().drain("web", MINUTE).join();

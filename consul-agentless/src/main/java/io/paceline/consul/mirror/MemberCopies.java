@@ -44,14 +44,15 @@ public final class MemberCopies {
     return Origin.ofConsul(copy, cluster, name -> isMember(name, Origin::isOfPool));
   }
 
-  /** Accepts the entries of this service in Consul that gossip knows to take no calls. */
+  /**
+   * Accepts the entries of this service in Consul that gossip knows to take no calls. A copy that
+   * drains like its original is not outdated.
+   */
   public Predicate<ServiceEntry> outdated(String service) {
     ServiceView originals = gossip.service(service);
-    Set<String> serving =
-        originals.entries().stream()
-            .filter(MemberCopies::takesCalls)
-            .map(entry -> Origin.ofGossip(entry).identity())
-            .collect(toSet());
+    Set<String> serving = identities(originals, MemberCopies::takesCalls);
+    Set<String> healthy =
+        identities(originals, entry -> entry.instance().health() != HealthStatus.CRITICAL);
     return copy -> {
       Origin origin = originOf(copy);
       String owner = origin.member().orElse("");
@@ -59,8 +60,16 @@ public final class MemberCopies {
           originals.freshness().isCurrent()
               && gossip.node(owner).isPresent()
               && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()));
-      return isMember(owner, this::isGone) || (known && !serving.contains(origin.identity()));
+      Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
+      return isMember(owner, this::isGone) || (known && !matching.contains(origin.identity()));
     };
+  }
+
+  private static Set<String> identities(ServiceView originals, Predicate<ServiceEntry> filter) {
+    return originals.entries().stream()
+        .filter(filter)
+        .map(entry -> Origin.ofGossip(entry).identity())
+        .collect(toSet());
   }
 
   /** Whether a member has a healthy instance of this service, and registers it in Consul. */

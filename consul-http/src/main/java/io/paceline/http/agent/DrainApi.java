@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (ADR 98).
@@ -58,10 +57,10 @@ final class DrainApi {
     return new ScopedRegistry(registry, call)
         .change(draft -> change(draft, id, enable, time))
         .thenCompose(changed -> registry.acknowledged())
-        .thenApplyAsync(
-            outcome -> reply(call, outcome),
-            CompletableFuture.delayedExecutor(
-                linger.toNanos(), TimeUnit.NANOSECONDS, SharedThreads.EXECUTOR));
+        .thenCompose(
+            outcome ->
+                SharedThreads.completeAfter(
+                    linger, new CompletableFuture<>(), reply(call, outcome)));
   }
 
   private static boolean change(RegistryDraft draft, String id, boolean enable, Duration time) {
