@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It starts in two steps. {@link Builder#prepare} binds the ports and only reads. {@link #start}
  * then shows the member on the link, in Consul and to its peers. So a process that cannot start
- * leaves nothing behind. The parts are closed in the opposite order, also when the JVM exits.
+ * leaves nothing behind. It is closed when the JVM exits.
  *
  * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
  * not keep the JVM alive. After {@link #close}, they have ended, and lookups and registrations
@@ -72,7 +72,12 @@ public final class Paceline implements AutoCloseable {
     Unloading.initializeNetty();
   }
 
+  /** DNS and multicast DNS. They read the node, so they are closed before it. */
+  private final Parts servers = new Parts();
+
+  /** The catalogs and the parts for Consul. Callers need them until the node has drained. */
   private final Parts parts = new Parts();
+
   private final String datacenter;
   private final Optional<GossipNode> node;
   private final Cluster cluster;
@@ -163,7 +168,7 @@ public final class Paceline implements AutoCloseable {
         member ->
             own.selection(
                 config.selection().toBuilder().roundTrips(member.catalog()::roundTrips).build()));
-    return parts.add(DnsServer.start(own.build(), catalog, registry()));
+    return servers.add(DnsServer.start(own.build(), catalog, registry()));
   }
 
   /**
@@ -192,7 +197,7 @@ public final class Paceline implements AutoCloseable {
   }
 
   private MdnsBridge startMdns(MdnsConfig config) {
-    return parts.add(
+    return servers.add(
         MdnsBridge.start(
             config,
             name(),
@@ -319,8 +324,9 @@ public final class Paceline implements AutoCloseable {
   @Override
   public void close() {
     consul.ifPresent(ConsulIntegration::leave);
-    closeParts();
+    closeServers();
     node.ifPresent(GossipNode::close);
+    parts.close();
     release();
   }
 
@@ -330,17 +336,18 @@ public final class Paceline implements AutoCloseable {
    * Idempotent.
    */
   public void shutdown() {
-    closeParts();
+    closeServers();
+    parts.close();
     node.ifPresent(GossipNode::shutdown);
     release();
   }
 
-  private void closeParts() {
+  private void closeServers() {
     synchronized (this) {
       startable = false;
     }
     consul.ifPresent(ConsulIntegration::keepRegistrations);
-    parts.close();
+    servers.close();
   }
 
   /** The hook is removed last, so that a signal during the close still waits for the leave. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -99,6 +101,38 @@ class EntryPointTest {
       assertThatIllegalStateException().isThrownBy(() -> paceline.catalog().lookup("web"));
       assertThatIllegalStateException().isThrownBy(web::choose);
       assertThatIllegalStateException().isThrownBy(() -> paceline.register("web", 80));
+    }
+  }
+
+  @Test
+  void lookups_work_until_the_drain_of_the_close_has_ended() throws Exception {
+    try (Paceline caller = member().start()) {
+      Paceline closing =
+          Paceline.builder()
+              .bind("127.0.0.1:0")
+              .join("127.0.0.1:" + caller.node().address().getPort())
+              .consul("127.0.0.1:1")
+              .consul(consul -> consul.register(false))
+              .start();
+      CompletableFuture<Object> duringDrain = new CompletableFuture<>();
+      try (closing) {
+        closing.register("web", 8080);
+        caller.service("web").await(PATIENCE);
+        CountDownLatch watching = new CountDownLatch(1);
+        caller
+            .catalog()
+            .watch(
+                "web",
+                event -> {
+                  watching.countDown();
+                  if (event instanceof CatalogEvent.Updated changed
+                      && changed.entry().instance().drainingUntil().isPresent()) {
+                    duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);
+                  }
+                });
+        watching.await();
+      }
+      assertThat(duringDrain).succeedsWithin(PATIENCE);
     }
   }
 

@@ -378,8 +378,9 @@ public abstract class GossipConfig {
                 + seed
                 + " is on another host, but the node is bound to "
                 + bound.getHostAddress()
-                + ", which reaches this host only: add .bind(\"0.0.0.0\", 7946).key(clusterKey)"
-                + " in Java, or --bind 0.0.0.0 --key-file FILE for an agent");
+                + ", which reaches this host only: give Paceline's builder a key and no loopback"
+                + " address, add .bind(\"0.0.0.0\", 7946).key(clusterKey) to a GossipConfig,"
+                + " or give --bind 0.0.0.0 --key-file FILE for an agent");
       }
     }
   }
@@ -442,7 +443,7 @@ public abstract class GossipConfig {
     /** Replaces all tags. */
     public abstract Builder tags(Map<String, String> value);
 
-    /** Adds one tag. */
+    /** Adds or replaces one tag. {@link #build} rejects tags of more than 512 bytes in total. */
     public Builder tag(String key, String value) {
       Map<String, String> tags = new LinkedHashMap<>(tags());
       tags.put(key, value);

@@ -82,7 +82,8 @@ final class NodeCatalogTest {
       owner.catalog().register(web(), List.of(check)).join();
       awaitHealth(peer, HealthStatus.PASSING, "accepted");
     }
-    awaitHealth(peer, HealthStatus.CRITICAL, "refused");
+    // A probe that races with the close is reset. A change of the output alone is broadcast late.
+    awaitHealth(peer, HealthStatus.CRITICAL, "");
   }
 
   @Test

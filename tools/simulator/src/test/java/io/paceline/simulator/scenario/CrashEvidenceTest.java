@@ -89,9 +89,10 @@ final class CrashEvidenceTest {
     VirtualNode owner = simulation.node("n1");
     NodeEntry external = NodeEntry.builder("db-host", "10.9.9.9", "dc1").build();
     Stream.of(
-            ServiceInstance.builder("web").node("n1"),
-            ServiceInstance.builder("db").externalNode(external),
+            ServiceInstance.builder("web").port(0).node("n1"),
+            ServiceInstance.builder("db").port(0).externalNode(external),
             ServiceInstance.builder("printer")
+                .port(0)
                 .node("n1")
                 .meta(Map.of(MirroredInstances.SOURCE_KEY, "mdns")))
         .forEach(instance -> owner.command(new Command.Register(instance.port(80).build())));
