@@ -97,9 +97,13 @@ class LibraryVariablesTest {
 
   private static GossipConfig add(List<Object> values, GossipConfig gossip) {
     GossipConfig plain = GossipConfig.builder("plain").build();
-    // Whole configurations, to compare the keys too; only the agent has options for these two.
+    // Whole configurations, to compare the keys too; no variable of the library sets these.
     values.add(
-        gossip.toBuilder().checkTargets(InetAddress::isLoopbackAddress).wan(plain.wan()).build());
+        gossip.toBuilder()
+            .checkTargets(InetAddress::isLoopbackAddress)
+            .wan(plain.wan())
+            .agent(false)
+            .build());
     return gossip;
   }
 
