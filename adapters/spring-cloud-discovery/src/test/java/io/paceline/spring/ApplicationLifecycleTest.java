@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -12,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -24,7 +27,6 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -141,33 +143,42 @@ class ApplicationLifecycleTest {
   }
 
   @Test
-  void peers_stop_choosing_it_before_its_web_server_begins_to_stop() throws IOException {
+  void peers_have_the_drain_before_the_web_server_begins_to_stop() throws Exception {
     try (Paceline caller = Paceline.builder().bind("127.0.0.1:0").start()) {
-      List<Boolean> chosen = new CopyOnWriteArrayList<>();
-      Runnable choose = () -> chosen.add(caller.service("orders").choose().isPresent());
-      ConfigurableApplicationContext context =
+      StopsAfterTheGate webServer = new StopsAfterTheGate();
+      List<ServiceEntry> seen = new CopyOnWriteArrayList<>();
+      CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+      try (var context =
           orders(
                   "paceline.seeds=127.0.0.1:" + caller.node().address().getPort(),
                   "paceline.drain-delay=0s")
               .initializers(
                   (GenericApplicationContext it) ->
-                      it.registerBean(StopsAfterTheGate.class, () -> new StopsAfterTheGate(choose)))
-              .run();
-      try (context) {
-        await().atMost(PATIENCE).until(() -> caller.service("orders").choose().isPresent());
+                      it.registerBean(StopsAfterTheGate.class, () -> webServer))
+              .run()) {
+        // Only the drain changes this instance: the application's own is deregistered too.
+        Paceline orders = context.getBean(PacelineLifecycle.class).paceline();
+        orders.register("admin", 9090);
+        caller.service("admin").await(PATIENCE);
+        caller.catalog().watchAll(snapshot -> acknowledged.join()); // delays the acknowledgement
+        webServer.onStop =
+            () -> {
+              seen.addAll(caller.catalog().lookup("admin").entries());
+              acknowledged.complete(orders.registry().drainAll().isDone());
+            };
+
         context.stop(); // unlike close(), it publishes no change of the readiness
       }
-      assertThat(chosen).containsExactly(false);
+      assertThat(acknowledged).isCompletedWithValue(true);
+      assertThat(seen).hasSize(1);
+      assertThat(seen.get(0).instance().drainingUntil()).isPresent();
+      assertThat(seen.get(0).instance().health()).isEqualTo(HealthStatus.CRITICAL);
     }
   }
 
   private static final class StopsAfterTheGate implements SmartLifecycle {
-    private final Runnable onStop;
+    volatile Runnable onStop = () -> {};
     private volatile boolean running;
-
-    StopsAfterTheGate(Runnable onStop) {
-      this.onStop = onStop;
-    }
 
     @Override
     public void start() {
