@@ -55,6 +55,7 @@
     <module>examples/spring-cloud-example</module>
     <module>tools/simulator</module>
     <module>tools/benchmarks</module>
+    <module>tools/benchmarks/calls</module>
     <module>tools/faults</module>
     <module>tools/architecture</module>
   </modules>
@@ -189,6 +190,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jfree</groupId>
+        <artifactId>jfreechart</artifactId>
+        <version>1.5.6</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.xmlgraphics</groupId>
+        <artifactId>batik-svggen</artifactId>
+        <version>1.19</version>
       </dependency>
 
       <dependency>

@@ -1,0 +1,181 @@
+package io.paceline.benchmarks.calls;
+
+import static io.paceline.benchmarks.calls.Contestant.CONSUL;
+import static io.paceline.benchmarks.calls.Contestant.EUREKA;
+import static io.paceline.benchmarks.calls.Contestant.HAZELCAST;
+import static io.paceline.benchmarks.calls.Contestant.JGROUPS;
+import static io.paceline.benchmarks.calls.Contestant.PACELINE;
+import static io.paceline.benchmarks.calls.Contestant.SERF;
+
+import io.paceline.benchmarks.calls.OutageTrial.Timeline;
+import io.paceline.benchmarks.calls.PacelineCrashes.Victim;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command: runs each trial for each of its systems, and prints the table. */
+@Command(name = "tools/benchmarks/calls/run", showDefaultValues = true, sortOptions = false)
+public final class CallsBenchmark implements Callable<Integer> {
+  /** A trial, and the systems that take part in it. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of
+  enum Trial {
+    CRASH(PACELINE, HAZELCAST, JGROUPS, SERF),
+    AGENT(PACELINE),
+    OUTAGE(PACELINE, EUREKA, CONSUL),
+    ROLLING(PACELINE, EUREKA, CONSUL);
+
+    private final List<Contestant> systems;
+
+    Trial(Contestant... systems) {
+      this.systems = List.of(systems);
+    }
+  }
+
+  /** Of each client. On two cores, the CPU limits the rate before this does. */
+  private static final int ROLLING_RATE = 2_000;
+
+  private static final int RIVAL_ROLLING_RATE = 500;
+
+  @Option(names = "--rows", split = ",", description = "crash, agent, outage, rolling")
+  Set<Trial> trials = EnumSet.allOf(Trial.class);
+
+  @Option(
+      names = "--systems",
+      split = ",",
+      description = "paceline, hazelcast, jgroups, serf, eureka, consul")
+  Set<Contestant> systems = EnumSet.allOf(Contestant.class);
+
+  @Option(names = "--kills", description = "of embedded members")
+  int kills = 200;
+
+  @Option(names = "--agent-kills", description = "of applications behind an agent")
+  int agentKills = 30;
+
+  @Option(names = "--rival-kills", description = "of each rival's members")
+  int rivalKills = 3;
+
+  @Option(names = "--window", description = "seconds of calls after the stop, and after the kill")
+  int windowSeconds = 20;
+
+  @Option(names = "--calls", description = "Paceline's rolling restart goes on until so many")
+  int calls = 1_000_000;
+
+  @Option(names = "--chart", description = "the SVG file to write")
+  Path chart = Path.of("tools/benchmarks/calls/target/failed-calls.svg");
+
+  @Option(names = "--help", usageHelp = true, hidden = true)
+  boolean help;
+
+  @Option(names = "--directory", hidden = true)
+  Path directory = Path.of("");
+
+  @Mixin Installation programs = new Installation();
+
+  private final CallsReport report = new CallsReport();
+
+  private CallsBenchmark() {}
+
+  /** Exits with 1 if a trial could not be completed; the table has the others. */
+  public static void main(String[] args) {
+    System.exit(
+        new CommandLine(new CallsBenchmark())
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Path logs = Files.createTempDirectory(Files.createDirectories(directory), "");
+    System.err.println("logs: " + logs);
+    boolean complete = true;
+    for (Trial trial : trials) {
+      for (Contestant system : trial.systems) {
+        if (systems.contains(system)) {
+          complete &= attempt(trial, system, logs);
+        }
+      }
+    }
+    System.out.print(report.table());
+    if (report.hasChart()) {
+      report.writeChart(chart);
+      System.err.println("chart: " + chart);
+    }
+    return complete ? 0 : 1;
+  }
+
+  private boolean attempt(Trial trial, Contestant system, Path logs) throws IOException {
+    String name = (trial + "-" + system).toLowerCase(Locale.ROOT);
+    System.err.println(name + ": load " + Files.readString(Path.of("/proc/loadavg")).split(" ")[0]);
+    long began = System.nanoTime();
+    try (ProcessGroup group = new ProcessGroup(logs.resolve(name))) {
+      switch (trial) {
+        case CRASH -> crash(system, group);
+        case AGENT -> agent(group);
+        case OUTAGE -> outage(system, group);
+        case ROLLING -> rolling(system, group);
+      }
+      return true;
+    } catch (Exception e) {
+      System.err.println(name + " could not be completed: " + e);
+      return false;
+    } finally {
+      System.err.println(
+          name + ": " + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s");
+    }
+  }
+
+  private void crash(Contestant system, ProcessGroup group) throws Exception {
+    CrashTrial.Subject subject =
+        switch (system) {
+          case HAZELCAST ->
+              RivalCrashes.library(group, programs.classPath("hazelcast"), "HazelcastMember");
+          case JGROUPS ->
+              RivalCrashes.library(group, programs.classPath("jgroups"), "JGroupsMember");
+          case SERF -> RivalCrashes.serf(group, programs.serf);
+          default -> new PacelineCrashes(group, programs.jar, Victim.EMBEDDED_MEMBER);
+        };
+    report.addRemovals(
+        "a member", system, CrashTrial.run(subject, system == PACELINE ? kills : rivalKills));
+  }
+
+  private void agent(ProcessGroup group) throws Exception {
+    var subject = new PacelineCrashes(group, programs.jar, Victim.APPLICATION_BEHIND_AGENT);
+    report.addRemovals(
+        "an application behind an agent", PACELINE, CrashTrial.run(subject, agentKills));
+  }
+
+  private void outage(Contestant system, ProcessGroup group) throws Exception {
+    Timeline timeline = OutageTrial.run(spring(system, group), Duration.ofSeconds(windowSeconds));
+    System.err.print(
+        CallsReport.details(timeline.between(timeline.freeze().sentNanos(), Long.MAX_VALUE)));
+    report.addOutages(system, timeline);
+  }
+
+  private void rolling(Contestant system, ProcessGroup group) throws Exception {
+    RollingRestart rolling =
+        system == PACELINE
+            ? RollingRestart.paceline(group, programs, ROLLING_RATE)
+            : RollingRestart.rival(spring(system, group), RIVAL_ROLLING_RATE);
+    RollingRestart.Result result = rolling.run(rolling.round(), system == PACELINE ? calls : 0);
+    System.err.print(CallsReport.details(result.calls()));
+    report.addRestarts(system, result);
+  }
+
+  private SpringSetup spring(Contestant system, ProcessGroup group) throws Exception {
+    return switch (system) {
+      case EUREKA -> SpringSetup.eureka(group, programs);
+      case CONSUL -> SpringSetup.consul(group, programs);
+      default -> SpringSetup.paceline(group, List.of());
+    };
+  }
+}

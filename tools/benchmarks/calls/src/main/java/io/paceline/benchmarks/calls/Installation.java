@@ -1,0 +1,48 @@
+package io.paceline.benchmarks.calls;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** Where the programs are. The script {@code run} sets these options. */
+final class Installation {
+  /** The package of the sources in {@code rivals/}. */
+  static final String RIVALS = "io.paceline.benchmarks.calls.rivals.";
+
+  /** Has the applications with Paceline's adapters. */
+  static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+  @Option(names = "--jar", hidden = true)
+  Path jar = Path.of("");
+
+  @Option(names = "--rivals", hidden = true)
+  Path rivals = Path.of("");
+
+  @Option(names = "--haproxy", hidden = true)
+  String haproxy = "";
+
+  @Option(names = "--serf", hidden = true)
+  String serf = "";
+
+  @Option(names = "--consul", hidden = true)
+  String consul = "";
+
+  /** The directory with the classes of the applications. */
+  static Path applications() {
+    return Path.of(
+        URI.create(
+            Installation.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+
+  /** Has the applications with a rival's libraries, and none of Paceline's. */
+  String classPath(String rival) throws IOException {
+    return String.join(
+        File.pathSeparator,
+        applications().toString(),
+        rivals.resolve("classes").toString(),
+        Files.readString(rivals.resolve(rival + ".txt")).strip());
+  }
+}

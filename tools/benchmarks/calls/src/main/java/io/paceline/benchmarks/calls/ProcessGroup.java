@@ -1,0 +1,78 @@
+package io.paceline.benchmarks.calls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/**
+ * Starts the processes of one trial, with their logs in one directory, and kills them at its end.
+ */
+final class ProcessGroup implements AutoCloseable {
+  /**
+   * For every JVM, also the rivals'. Ten of them share two cores, so they neither verify classes
+   * nor use the optimizing compiler. With a parallelism of 1, the JDK's HTTP client would start a
+   * thread for each call.
+   */
+  private static final List<String> JVM =
+      List.of(
+          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          "-Xmx128m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote",
+          "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+
+  private final Path directory;
+  private final List<ChildProcess> processes = new CopyOnWriteArrayList<>();
+  private final Thread onInterrupt = new Thread(() -> processes.forEach(ChildProcess::kill));
+
+  ProcessGroup(Path directory) throws IOException {
+    this.directory = Files.createDirectories(directory);
+    Runtime.getRuntime().addShutdownHook(onInterrupt);
+  }
+
+  /** The command that starts a JVM with these arguments. */
+  static List<String> java(Object... arguments) {
+    return command(JVM, command(arguments));
+  }
+
+  /** The words as strings; a list among them stands for its elements. */
+  static List<String> command(Object... words) {
+    List<String> command = new ArrayList<>();
+    for (Object word : words) {
+      if (word instanceof List<?> several) {
+        several.forEach(each -> command.add(each.toString()));
+      } else {
+        command.add(word.toString());
+      }
+    }
+    return command;
+  }
+
+  Path file(String name) {
+    return directory.resolve(name);
+  }
+
+  ChildProcess start(String name, List<String> command) throws IOException {
+    return start(name, command, line -> false);
+  }
+
+  /** See {@link ChildProcess#ChildProcess} for the reader. */
+  ChildProcess start(String name, List<String> command, Predicate<String> reader)
+      throws IOException {
+    ChildProcess process = new ChildProcess(command, file(name + ".log"), reader);
+    processes.add(process);
+    return process;
+  }
+
+  @Override
+  public void close() {
+    processes.forEach(ChildProcess::kill);
+    Runtime.getRuntime().removeShutdownHook(onInterrupt);
+  }
+}

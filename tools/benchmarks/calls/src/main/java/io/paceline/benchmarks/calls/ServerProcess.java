@@ -1,0 +1,4 @@
+package io.paceline.benchmarks.calls;
+
+/** An instance of a service. It keeps its port when it is restarted. */
+record ServerProcess(ChildProcess process, int port) {}

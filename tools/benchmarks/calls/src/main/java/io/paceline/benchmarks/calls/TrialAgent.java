@@ -1,0 +1,54 @@
+package io.paceline.benchmarks.calls;
+
+import static io.paceline.benchmarks.calls.ProcessGroup.java;
+
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A Paceline agent, set up for a restart without a gap as docs/operations.md says. */
+record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHttp http) {
+  /** Starts one that joins through these members, and does not wait for it. */
+  static TrialAgent start(ProcessGroup group, Path jar, List<TrialAgent> seeds) throws IOException {
+    int gossip = Ports.free();
+    int dns = Ports.free();
+    int http = Ports.free();
+    String name = "agent-" + gossip;
+    List<String> command =
+        java(
+            List.of("-jar", jar, "agent", "--node=" + name, "--bind=127.0.0.1:" + gossip),
+            List.of("--dns=127.0.0.1:" + dns, "--http=127.0.0.1:" + http),
+            List.of(
+                "--data-dir=" + group.file(name),
+                "--skip-leave-on-interrupt=true",
+                "--restart-grace=30s"),
+            seeds.stream().map(seed -> "--join=" + seed.address()).toList());
+    return new TrialAgent(group.start(name, command), gossip, dns, new LoopbackHttp(http));
+  }
+
+  /** For members that join through it. */
+  String address() {
+    return "127.0.0.1:" + gossipPort;
+  }
+
+  void awaitHttp() throws Exception {
+    process.await("the HTTP API", () -> !http.get("/v1/agent/self").isEmpty());
+  }
+
+  /** Registers an instance of {@code web} without a check. */
+  void register(int port) throws IOException, InterruptedException {
+    register(port, "");
+  }
+
+  /** Registers an instance of {@code web} with an HTTP check at the command line's interval. */
+  void registerWithCheck(int port) throws IOException, InterruptedException {
+    register(port, ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/\",\"Interval\":\"10s\"}");
+  }
+
+  private void register(int port, String fields) throws IOException, InterruptedException {
+    http.put(
+        "/v1/agent/service/register",
+        "{\"Name\":\"web\",\"ID\":\"web-" + port + "\",\"Port\":" + port + fields + "}");
+  }
+}

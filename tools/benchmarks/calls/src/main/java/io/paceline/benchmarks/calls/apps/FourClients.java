@@ -1,0 +1,88 @@
+package io.paceline.benchmarks.calls.apps;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.NameResolverRegistry;
+import io.grpc.stub.ClientCalls;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.grpc.PacelineNameResolverProvider;
+import io.paceline.httpclient.DiscoveryHttpClient;
+import io.paceline.spring.PacelineLifecycle;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Map;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ApplicationContext;
+
+/** {@link SpringCaller} on Paceline, with the JDK's client, gRPC and HAProxy beside it. */
+public final class FourClients {
+  private FourClients() {}
+
+  /** The arguments are Spring's properties, and {@code --proxy=PORT} of HAProxy. */
+  public static void main(String[] args) throws Exception {
+    ApplicationContext context = SpringApplication.run(SpringCaller.class, args);
+    ServiceCatalog catalog = context.getBean(PacelineLifecycle.class).paceline().catalog();
+    String proxy = "127.0.0.1:" + context.getEnvironment().getRequiredProperty("proxy");
+    CallLoad.runProcess(
+        Map.of(
+            "Spring", SpringCaller.client(context),
+            "JDK", jdk(catalog),
+            "gRPC", grpc(catalog),
+            "HAProxy", haproxy(URI.create("http://" + proxy + "/").toURL())));
+  }
+
+  private static CallLoad.Client jdk(ServiceCatalog catalog) {
+    HttpClient client = DiscoveryHttpClient.wrap(SpringCaller.httpClient(), catalog);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://orders/"))
+            .POST(BodyPublishers.noBody())
+            .timeout(SpringCaller.TIMEOUT)
+            .build();
+    return ports -> {
+      HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+      if (response.statusCode() != 200) {
+        throw new IOException("status " + response.statusCode());
+      }
+      ports.accept(Integer.parseInt(response.body()));
+    };
+  }
+
+  /** Any client will do here, and this one needs the least CPU time. */
+  private static CallLoad.Client haproxy(URL url) {
+    System.setProperty("sun.net.http.retryPost", "false");
+    System.setProperty("http.maxConnections", "100");
+    return ports -> {
+      HttpURLConnection connection = (HttpURLConnection) url.openConnection();
+      connection.setRequestMethod("POST");
+      connection.setReadTimeout((int) SpringCaller.TIMEOUT.toMillis());
+      try (InputStream body = connection.getInputStream()) { // throws for an error status
+        ports.accept(Integer.parseInt(new String(body.readAllBytes(), UTF_8)));
+      }
+    };
+  }
+
+  private static CallLoad.Client grpc(ServiceCatalog catalog) {
+    NameResolverRegistry.getDefaultRegistry().register(new PacelineNameResolverProvider(catalog));
+    Channel channel =
+        Grpc.newChannelBuilder("paceline:///stock", InsecureChannelCredentials.create()).build();
+    return ports -> {
+      var options =
+          CallOptions.DEFAULT.withDeadlineAfter(SpringCaller.TIMEOUT.toSeconds(), SECONDS);
+      ports.accept(
+          Integer.parseInt(ClientCalls.blockingUnaryCall(channel, GrpcStock.RESERVE, options, "")));
+    };
+  }
+}
