@@ -7,16 +7,18 @@ final class RecentRoundTrips {
   private static final int SAMPLES = 9;
 
   private final long[] nanos = new long[SAMPLES];
-  private long added;
+
+  /** It begins with a sample of 0: the first probe also measures class loading, up to 85 ms. */
+  private long added = 1;
 
   void add(long roundTripNanos) {
     nanos[(int) (added++ % SAMPLES)] = roundTripNanos;
   }
 
-  /** The lower median, because a first probe also measures class loading; 0 without a sample. */
+  /** The lower median; 0 until there are two samples. */
   long medianNanos() {
     long[] sorted = Arrays.copyOf(nanos, (int) Math.min(added, SAMPLES));
     Arrays.sort(sorted);
-    return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
+    return sorted[(sorted.length - 1) / 2];
   }
 }
