@@ -9,6 +9,7 @@ module io.paceline.probes {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
+  requires org.slf4j;
 
   exports io.paceline.probes to
       io.paceline,
