@@ -2,10 +2,13 @@
 #   docker build -f deploy/docker/Dockerfile -t paceline .
 FROM eclipse-temurin:17-jdk AS build
 COPY deploy/launcher /build
-COPY sidecar/target/paceline.jar /build/
+COPY sidecar/target/paceline.jar /build/plain.jar
+# The image has no shell for the launcher's script, so the jar itself is the command: the kernel appends its path to the JVM's options.
+RUN echo '#!/opt/paceline/bin/java @/opt/paceline/lib/jvm.options' | cat - /build/plain.jar > /build/paceline.jar
 # Only a host's locale can select the legacy East Asian encodings (1 MB), and the image has no locales.
 RUN /build/build /build/paceline.jar /opt/paceline 'regex:/java.base/sun/nio/cs/(Big5|EUC_|GB|HKSCS|JIS_|Johab|MS932|PCK|SJIS).*' \
- && rm /opt/paceline/lib/classlist /opt/paceline/lib/archive-classes
+ && cd /opt/paceline && rm lib/classlist lib/archive-classes bin/paceline \
+ && echo -jar >> lib/jvm.options && chmod 755 lib/paceline.jar && ln -s ../lib/paceline.jar bin/paceline
 # The runtime needs its shared libraries, a user, a data directory and a temporary directory. ldd finds all libraries except
 # libjvm.so, which is loaded before those that depend on it.
 RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/libjvm.so > /libraries \
@@ -22,5 +25,6 @@ COPY --from=build /opt/paceline /opt/paceline
 USER 65532:65532
 VOLUME /var/lib/paceline
 EXPOSE 7946/tcp 7946/udp 8500/tcp 8600/tcp 8600/udp
-ENTRYPOINT ["/opt/paceline/bin/java", "@/opt/paceline/lib/jvm.options", "-jar", "/opt/paceline/lib/paceline.jar"]
+ENV PATH=/opt/paceline/bin
+ENTRYPOINT ["paceline"]
 CMD ["agent", "--data-dir", "/var/lib/paceline"]

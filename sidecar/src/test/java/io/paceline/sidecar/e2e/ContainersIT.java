@@ -105,11 +105,9 @@ class ContainersIT {
   }
 
   private static void tool(GenericContainer<?> sidecar, String... words) throws Exception {
-    String[] command = new String[words.length + 3];
-    command[0] = "/opt/paceline/bin/java";
-    command[1] = "-jar";
-    command[2] = "/opt/paceline/lib/paceline.jar";
-    System.arraycopy(words, 0, command, 3, words.length);
+    String[] command = new String[words.length + 1];
+    command[0] = "paceline";
+    System.arraycopy(words, 0, command, 1, words.length);
     ExecResult result = sidecar.execInContainer(command);
     assertThat(result.getExitCode()).as(result.toString()).isZero();
   }
