@@ -7,7 +7,9 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.validation.DisplayText;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,8 +21,14 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class DrainCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "ID", description = "the instance's ID, as 'paceline services' shows it")
-  private String id = "";
+  @Parameters(
+      paramLabel = "ID",
+      arity = "0..1",
+      description = "the instance's ID, as 'paceline services' shows it")
+  private @Nullable String id;
+
+  @Option(names = "--all", description = "every instance of this agent, in place of an ID")
+  private boolean all;
 
   @Option(
       names = "--linger",
@@ -42,12 +50,9 @@ final class DrainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    String query =
-        "?enable="
-            + !off
-            + "&linger="
-            + AgentClient.encode(linger)
-            + (stopTime.isEmpty() ? "" : "&stop-time=" + AgentClient.encode(stopTime));
+    if (all == (id != null)) {
+      throw new IllegalArgumentException("give either an ID or --all");
+    }
     Duration delay =
         GoDuration.parse(linger)
             .filter(time -> !time.isNegative())
@@ -55,16 +60,37 @@ final class DrainCommand implements Callable<Integer> {
                 () ->
                     new IllegalArgumentException(
                         "--linger must be a time like 5s, not \"" + linger + '"'));
+    AgentClient client = agent.client();
+    List<String> ids = id != null ? List.of(id) : ownIds(client);
+    boolean complete = true;
+    for (int i = 0; i < ids.size(); i++) { // one wait, after the last, serves all of them
+      complete &= drain(client, ids.get(i), i == ids.size() - 1 ? delay : Duration.ZERO);
+    }
+    return (complete ? ExitCode.OK : ExitCode.UNACKNOWLEDGED).status();
+  }
+
+  private static List<String> ownIds(AgentClient client) throws CommandFailure {
+    String json = client.get("/v1/agent/services");
+    return List.copyOf(JsonParser.parseString(json).getAsJsonObject().keySet());
+  }
+
+  /** Returns whether all members have acknowledged. */
+  private boolean drain(AgentClient client, String instance, Duration delay) throws CommandFailure {
+    String query =
+        "?enable="
+            + !off
+            + "&linger="
+            + delay.toMillis()
+            + "ms"
+            + (stopTime.isEmpty() ? "" : "&stop-time=" + AgentClient.encode(stopTime));
     String json =
-        agent.client().putAndAwait("/v1/paceline/drain/" + AgentClient.encode(id) + query, delay);
+        client.putAndAwait("/v1/paceline/drain/" + AgentClient.encode(instance) + query, delay);
     Acknowledgements outcome = parse(json);
     agent.print(
         json,
         answer ->
-            id
-                + (off ? " no longer drains: " : " drains: ")
-                + DisplayText.line(outcome.toString()));
-    return (outcome.isComplete() ? ExitCode.OK : ExitCode.UNACKNOWLEDGED).status();
+            DisplayText.line(instance + (off ? " no longer drains: " : " drains: ") + outcome));
+    return outcome.isComplete();
   }
 
   private static Acknowledgements parse(String json) {

@@ -47,6 +47,21 @@ class DrainCommandTest {
   }
 
   @Test
+  void all_drains_every_instance_of_the_agent() throws Exception {
+    try (Agent agent = Agents.start("a", "")) {
+      assertThat(run(agent, "drain --all")).isZero();
+      assertThat(run(agent, "register --name web --port 80")).isZero();
+      assertThat(run(agent, "register --name admin --port 81")).isZero();
+      assertThat(run(agent, "drain")).isEqualTo(ExitCode.USAGE.status());
+      assertThat(run(agent, "drain web --all")).isEqualTo(ExitCode.USAGE.status());
+
+      assertThat(run(agent, "drain --all")).isZero();
+      assertThat(get(agent, "/v1/health/state/critical"))
+          .contains("_service_drain:web", "_service_drain:admin");
+    }
+  }
+
+  @Test
   void the_exit_code_tells_a_missing_acknowledgement_from_an_error() throws Exception {
     try (Agent cutOff = Agents.start("a", "--join 127.0.0.1:1")) {
       assertThat(run(cutOff, "drain web")).isEqualTo(ExitCode.REFUSED.status());
