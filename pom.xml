@@ -57,6 +57,7 @@
     <module>tools/benchmarks</module>
     <module>tools/benchmarks/calls</module>
     <module>tools/faults</module>
+    <module>tools/kubernetes</module>
     <module>tools/architecture</module>
   </modules>
 

@@ -42,4 +42,6 @@ jobs:
           cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/interop
+        env:
+          NO_KUBERNETES: tools/kubernetes/cluster cannot start in a container with cgroup v2
       - run: .ci/lint

@@ -1,43 +1,172 @@
-# One agent on each node of the cluster. The agents find each other by the headless service, whose name resolves to all of their pods.
-# Applications reach the agent of their own node by the service paceline-agent. It works with IPv4, IPv6 and both.
-#
-#   kubectl create namespace paceline
-#   kubectl label namespace paceline pod-security.kubernetes.io/enforce=privileged   # for hostPath
-#   kubectl -n paceline create secret generic paceline \
-#     --from-literal=keyring.json='["'"$(openssl rand -base64 32)"'"]'
-#   paceline tokengen --file tokens web read,register:web > web.token   # one for each application; see docs/operations.md
-#   kubectl -n paceline create configmap paceline-tokens --from-file=tokens
-#   kubectl apply -f daemonset.yaml
+# An agent on each node.
+# Rendered by deploy/helm/render; do not edit. docs/kubernetes.md shows how to create the secrets and to name the image.
+---
+# Some clusters, such as GKE's, admit a system priority outside kube-system only under a quota.
 apiVersion: v1
-kind: Service
+kind: ResourceQuota
+metadata:
+  name: paceline-priority
+  namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+spec:
+  hard: {pods: "10k"}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [system-node-critical]}
+---
+apiVersion: v1
+kind: ServiceAccount
 metadata:
   name: paceline
   namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+---
+# A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: paceline-sidecar
+  namespace: "paceline"
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+data:
+  patch: |
+    spec:
+      template:
+        metadata:
+          labels:
+            paceline.io/member: paceline
+        spec:
+          initContainers:
+            - name: paceline
+              image: "IMAGE"
+              imagePullPolicy: IfNotPresent
+              # It starts before the application, and stops after it.
+              restartPolicy: Always
+              args:
+                - agent
+                - --bind=$(POD_IP)
+                - --join=paceline-seeds.paceline.svc
+                - --key-file=/etc/paceline/key/keyring.json
+                - --data-dir=/var/lib/paceline/data
+                - --dns=:8600
+                - --dns-domain=consul
+                - --reconnect-timeout=1h
+                - --node=$(POD_NAME).$(POD_NAMESPACE)
+                # HTTP is on 127.0.0.1, for this pod only.
+                - --http-anonymous=read,register:*
+              env:
+                - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+                - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+              # The kubelet cannot reach 127.0.0.1. A lookup of any name fails until the agent has the catalog.
+              startupProbe:
+                exec: {command: [paceline, services, none]}
+                initialDelaySeconds: 1
+                periodSeconds: 2
+                timeoutSeconds: 20
+                failureThreshold: 60
+              # Runs as soon as the pod terminates, while the application still serves.
+              lifecycle:
+                preStop: {exec: {command: [paceline, drain, --all]}}
+              resources: {"limits":{"memory":"192Mi"},"requests":{"cpu":"20m","memory":"96Mi"}}
+              securityContext:
+                runAsNonRoot: true
+                runAsUser: 65532
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+                seccompProfile: {type: RuntimeDefault}
+              volumeMounts:
+                - {name: paceline-data, mountPath: /var/lib/paceline}
+                - {name: paceline-key, mountPath: /etc/paceline/key, readOnly: true}
+          volumes:
+            # Keeps the registrations when the agent's container restarts.
+            - {name: paceline-data, emptyDir: {}}
+            - {name: paceline-key, secret: {secretName: paceline-key}}
+---
+# An agent reads the pods of its node, and reports invalid annotations. RBAC cannot restrict a list to one node.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: paceline:paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+rules:
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+  - {apiGroups: [""], resources: [events], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: paceline:paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "paceline:paceline"}
+subjects:
+  - {kind: ServiceAccount, name: paceline, namespace: paceline}
+---
+# The members find each other by this name. They join before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: paceline-seeds
+  namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
 spec:
   clusterIP: None
-  # An agent joins before it is ready.
   publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/name: paceline
+    paceline.io/member: paceline
   ports:
     - {name: gossip, port: 7946, protocol: TCP}
-    - {name: gossip-udp, port: 7946, protocol: UDP}
 ---
+# DNS for the whole cluster, from any member that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: paceline-dns
+  namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+spec:
+  ipFamilyPolicy: PreferDualStack
+  selector:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/component: agent
+  ports:
+    - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}
+---
+# The HTTP API of the agent on the client's own node, which owns the client's registrations.
 apiVersion: v1
 kind: Service
 metadata:
   name: paceline-agent
   namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
 spec:
-  # To the pod on the client's own node only.
   internalTrafficPolicy: Local
   ipFamilyPolicy: PreferDualStack
   selector:
     app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/component: agent
   ports:
-    - {name: http, port: 8500, targetPort: http, protocol: TCP}
-    - {name: dns, port: 53, targetPort: dns, protocol: UDP}
-    - {name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP}
+    - {name: http, port: 8500, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -46,79 +175,70 @@ metadata:
   namespace: paceline
   labels:
     app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
 spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: paceline
-  # Peers learn the new address of an agent before the next one is replaced.
-  minReadySeconds: 5
+      app.kubernetes.io/instance: paceline
+      app.kubernetes.io/component: agent
+  # The DNS service routes to a new agent before the next one is replaced.
+  minReadySeconds: 2
   updateStrategy:
-    type: RollingUpdate
-    rollingUpdate:
-      maxUnavailable: 1
+    rollingUpdate: {maxUnavailable: 1}
   template:
     metadata:
       labels:
         app.kubernetes.io/name: paceline
+        app.kubernetes.io/instance: paceline
+        app.kubernetes.io/component: agent
+        paceline.io/member: paceline
+      annotations:
+        kubectl.kubernetes.io/default-container: paceline
     spec:
-      automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 15
-      # Run on every node that may run an application.
-      tolerations:
-        - operator: Exists
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+      serviceAccountName: paceline
+      enableServiceLinks: false
+      priorityClassName: "system-node-critical"
+      nodeSelector: {"kubernetes.io/os":"linux"}
+      tolerations: [{"operator":"Exists"}]
+      imagePullSecrets: []
       initContainers:
-        # A secret volume is group-readable, and the agent rejects such a key file, so make a private copy.
-        - name: secrets
-          image: busybox:1.37
-          command: ["sh", "-c", "umask 077 && cp /secret/keyring.json /run/paceline/"]
-          securityContext: &locked
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - {name: secret, mountPath: /secret, readOnly: true}
-            - {name: run, mountPath: /run/paceline}
-        # The kubelet creates the host directory as root, and fsGroup does not apply to it.
         - name: data
-          image: busybox:1.37
-          command: ["sh", "-c", "chmod 700 /var/lib/paceline && chown -R 65532:65532 /var/lib/paceline"]
+          image: "busybox:1.37"
+          imagePullPolicy: IfNotPresent
+          command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown 65532 /var/lib/paceline/data"]
           securityContext:
-            runAsNonRoot: false
             runAsUser: 0
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-              add: [CHOWN, DAC_OVERRIDE, FOWNER]
+            capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE, FOWNER]}
+            seccompProfile: {type: RuntimeDefault}
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
       containers:
         - name: paceline
-          image: paceline:latest
+          image: "IMAGE"
+          imagePullPolicy: IfNotPresent
           args:
             - agent
-            - --data-dir=/var/lib/paceline
+            - --bind=$(POD_IP)
+            - --join=paceline-seeds.paceline.svc
+            - --key-file=/etc/paceline/key/keyring.json
+            - --data-dir=/var/lib/paceline/data
+            - --dns=:8600
+            - --dns-domain=consul
+            - --reconnect-timeout=1h
+            - --node=$(NODE_NAME)
+            - --http=:8500
+            - --http-tokens=/etc/paceline/tokens/tokens
             # The node's applications outlive this pod: their services stay in the catalog while it is replaced.
             - --skip-leave-on-interrupt=true
-            - --key-file=/run/paceline/keyring.json
-            - --http-tokens=/etc/paceline/tokens
+            - --restart-grace=45s
+            - --kubernetes-node=$(NODE_NAME)
+            - "--kubernetes-allow=*:*"
           env:
-            - name: PACELINE_NODE
-              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-            # Without a port, an IPv6 address needs no brackets.
-            - name: PACELINE_BIND
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            # All addresses of the pod, of both families.
-            - {name: PACELINE_HTTP, value: ":8500"}
-            - {name: PACELINE_DNS, value: ":8600"}
-            - {name: PACELINE_JOIN, value: paceline.paceline.svc}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
           ports:
             - {name: gossip, containerPort: 7946, protocol: TCP}
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
@@ -128,32 +248,35 @@ spec:
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 1
-            failureThreshold: 30
+            timeoutSeconds: 5
+            failureThreshold: 120
           livenessProbe:
             httpGet: {path: /healthz, port: http}
-            periodSeconds: 10
+            timeoutSeconds: 5
           # Ready once the agent has the catalog of its cluster.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
-            periodSeconds: 5
-          resources:
-            requests: {cpu: 20m, memory: 80Mi}
-            limits: {memory: 160Mi}
-          securityContext: *locked
+            periodSeconds: 2
+            timeoutSeconds: 5
+          # The agent answers until every node has removed it from the DNS service.
+          lifecycle:
+            preStop: {sleep: {seconds: 3}}
+          resources: {"limits":{"memory":"256Mi"},"requests":{"cpu":"50m","memory":"128Mi"}}
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 65532
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+            seccompProfile: {type: RuntimeDefault}
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
-            - {name: run, mountPath: /run/paceline, readOnly: true}
-            - {name: tokens, mountPath: /etc/paceline, readOnly: true}
+            - {name: key, mountPath: /etc/paceline/key, readOnly: true}
+            - {name: tokens, mountPath: /etc/paceline/tokens, readOnly: true}
       volumes:
-        # Only hashes. The agents follow changes without a restart.
-        - name: tokens
-          configMap:
-            name: paceline-tokens
-        - name: secret
-          secret:
-            secretName: paceline
-        - name: run
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}
-        # On the node, so that the next pod has the registrations, the known peers and the keys.
         - name: data
-          hostPath: {path: /var/lib/paceline, type: DirectoryOrCreate}
+          hostPath: {path: "/var/lib/paceline-kubernetes", type: DirectoryOrCreate}
+        - name: key
+          secret: {secretName: paceline-key}
+        - name: tokens
+          configMap: {name: paceline-tokens}

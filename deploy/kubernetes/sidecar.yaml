@@ -1,75 +1,101 @@
-# An application with its own agent, which it uses at 127.0.0.1 for lookups and registration. As a restartable init
-# container the agent is ready before the application starts, and stops after it. The namespace, the secret and the headless service are
-# those of daemonset.yaml.
-apiVersion: apps/v1
-kind: Deployment
+# What sidecars need without the DaemonSet.
+# Rendered by deploy/helm/render; do not edit. docs/kubernetes.md shows how to create the secrets and to name the image.
+---
+# A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
+apiVersion: v1
+kind: ConfigMap
 metadata:
-  name: example
-  namespace: paceline
-spec:
-  replicas: 2
-  selector:
-    matchLabels: {app.kubernetes.io/name: example}
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/name: example
+  name: paceline-sidecar
+  namespace: "paceline"
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+data:
+  patch: |
     spec:
-      automountServiceAccountToken: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        fsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
-      initContainers:
-        - name: secrets
-          image: busybox:1.37
-          command: ["sh", "-c", "umask 077 && cp /secret/keyring.json /run/paceline/"]
-          volumeMounts:
-            - {name: secret, mountPath: /secret, readOnly: true}
-            - {name: run, mountPath: /run/paceline}
-        - name: paceline
-          image: paceline:latest
-          restartPolicy: Always
-          # Without --skip-leave-on-interrupt: the services of this agent end with its pod.
-          args: [agent, --key-file=/run/paceline/keyring.json]
-          env:
-            - name: PACELINE_NODE
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # Without a port, an IPv6 address needs no brackets.
-            - name: PACELINE_BIND
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            - {name: PACELINE_JOIN, value: paceline.paceline.svc}
-          ports:
-            - {name: gossip, containerPort: 7946, protocol: TCP}
-            - {name: gossip-udp, containerPort: 7946, protocol: UDP}
-          # The kubelet cannot reach HTTP on 127.0.0.1, so the probe runs inside the container.
-          startupProbe:
-            exec: {command: [/opt/paceline/bin/java, -jar, /opt/paceline/lib/paceline.jar, members]}
-            periodSeconds: 1
-            timeoutSeconds: 10
-            failureThreshold: 30
-          readinessProbe:
-            tcpSocket: {port: gossip}
-            periodSeconds: 5
-          resources:
-            requests: {cpu: 20m, memory: 80Mi}
-            limits: {memory: 160Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: run, mountPath: /run/paceline, readOnly: true}
-            # For the token that lets 'paceline keys' run in this container, and in no other.
-            - {name: tmp, mountPath: /tmp}
-      containers:
-        - name: application
-          image: example:latest
-      volumes:
-        - name: secret
-          secret: {secretName: paceline}
-        - name: tmp
-          emptyDir: {sizeLimit: 16Mi}
-        - name: run
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}
+      template:
+        metadata:
+          labels:
+            paceline.io/member: paceline
+        spec:
+          initContainers:
+            - name: paceline
+              image: "IMAGE"
+              imagePullPolicy: IfNotPresent
+              # It starts before the application, and stops after it.
+              restartPolicy: Always
+              args:
+                - agent
+                - --bind=$(POD_IP)
+                - --join=paceline-seeds.paceline.svc
+                - --key-file=/etc/paceline/key/keyring.json
+                - --data-dir=/var/lib/paceline/data
+                - --dns=:8600
+                - --dns-domain=consul
+                - --reconnect-timeout=1h
+                - --node=$(POD_NAME).$(POD_NAMESPACE)
+                # HTTP is on 127.0.0.1, for this pod only.
+                - --http-anonymous=read,register:*
+              env:
+                - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+                - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+              # The kubelet cannot reach 127.0.0.1. A lookup of any name fails until the agent has the catalog.
+              startupProbe:
+                exec: {command: [paceline, services, none]}
+                initialDelaySeconds: 1
+                periodSeconds: 2
+                timeoutSeconds: 20
+                failureThreshold: 60
+              # Runs as soon as the pod terminates, while the application still serves.
+              lifecycle:
+                preStop: {exec: {command: [paceline, drain, --all]}}
+              resources: {"limits":{"memory":"192Mi"},"requests":{"cpu":"20m","memory":"96Mi"}}
+              securityContext:
+                runAsNonRoot: true
+                runAsUser: 65532
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+                seccompProfile: {type: RuntimeDefault}
+              volumeMounts:
+                - {name: paceline-data, mountPath: /var/lib/paceline}
+                - {name: paceline-key, mountPath: /etc/paceline/key, readOnly: true}
+          volumes:
+            # Keeps the registrations when the agent's container restarts.
+            - {name: paceline-data, emptyDir: {}}
+            - {name: paceline-key, secret: {secretName: paceline-key}}
+---
+# The members find each other by this name. They join before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: paceline-seeds
+  namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    paceline.io/member: paceline
+  ports:
+    - {name: gossip, port: 7946, protocol: TCP}
+---
+# DNS for the whole cluster, from any member that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: paceline-dns
+  namespace: paceline
+  labels:
+    app.kubernetes.io/name: paceline
+    app.kubernetes.io/instance: paceline
+spec:
+  ipFamilyPolicy: PreferDualStack
+  selector:
+    paceline.io/member: paceline
+  ports:
+    - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}

@@ -67,12 +67,13 @@ public enum RealProgram {
   /** Tests use it by way of {@link DockerEngine}. */
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
   /** The files of an image with a JDK, as a tar: what a Dockerfile would pull. */
-  JDK_ROOT("jdk-root", "17.2", "JDK_ROOT"),
+  JDK_ROOT("jdk-root", "17.3", "JDK_ROOT"),
   /** A folder: the home of a JDK 25. */
   JDK_25("jdk", "25", "JDK_25_DIR"),
   /** Makes the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
+  HELM("helm", "4.2.0", "HELM_BIN"),
   GPG("gpg", "any", "GPG_BIN"),
   DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),
   /** A folder whose {@code bin} has the programs of Kubernetes, and etcd. */

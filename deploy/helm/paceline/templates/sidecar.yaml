@@ -1,0 +1,52 @@
+{{- range prepend .Values.sidecar.namespaces .Release.Namespace | uniq }}
+---
+# A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $.Release.Name }}-sidecar
+  namespace: {{ quote . }}
+  labels:
+    {{- include "paceline.labels" $ | nindent 4 }}
+data:
+  patch: |
+    spec:
+      template:
+        metadata:
+          labels:
+            {{- include "paceline.memberLabel" $ | nindent 12 }}
+        spec:
+          initContainers:
+            - name: paceline
+              {{- include "paceline.image" $ | nindent 14 }}
+              # It starts before the application, and stops after it.
+              restartPolicy: Always
+              args:
+                {{- include "paceline.args" $ | nindent 16 }}
+                - --node=$(POD_NAME).$(POD_NAMESPACE)
+                # HTTP is on 127.0.0.1, for this pod only.
+                - --http-anonymous=read,register:*
+              env:
+                - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+                - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+              # The kubelet cannot reach 127.0.0.1. A lookup of any name fails until the agent has the catalog.
+              startupProbe:
+                exec: {command: [paceline, services, none]}
+                initialDelaySeconds: 1
+                periodSeconds: 2
+                timeoutSeconds: 20
+                failureThreshold: 60
+              # Runs as soon as the pod terminates, while the application still serves.
+              lifecycle:
+                preStop: {exec: {command: [paceline, drain, --all]}}
+              resources: {{ toJson $.Values.sidecar.resources }}
+              {{- include "paceline.restricted" $ | nindent 14 }}
+              volumeMounts:
+                - {name: paceline-data, mountPath: /var/lib/paceline}
+                - {name: paceline-key, mountPath: /etc/paceline/key, readOnly: true}
+          volumes:
+            # Keeps the registrations when the agent's container restarts.
+            - {name: paceline-data, emptyDir: {}}
+            - {name: paceline-key, secret: {secretName: {{ $.Release.Name }}-key}}
+{{- end }}

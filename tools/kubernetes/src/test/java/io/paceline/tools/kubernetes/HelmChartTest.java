@@ -1,0 +1,76 @@
+package io.paceline.tools.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What can be checked of the chart without a cluster. */
+@Interop
+class HelmChartTest {
+  private static final Path DEPLOY = LocalKubernetes.PROJECT.resolve("deploy");
+  private static final String CHART = DEPLOY.resolve("helm/paceline").toString();
+
+  private record Outcome(int status, String output) {}
+
+  @Test
+  void plain_manifests_are_those_of_the_chart(@TempDir Path folder) throws Exception {
+    assertThat(run(DEPLOY.resolve("helm/render").toString(), folder.toString()).status()).isZero();
+    try (Stream<Path> files = Files.list(DEPLOY.resolve("kubernetes"))) {
+      assertThat(files)
+          .hasSize(3)
+          .allSatisfy(
+              file ->
+                  assertThat(file)
+                      .as("run deploy/helm/render")
+                      .hasSameTextualContentAs(folder.resolve(file.getFileName())));
+    }
+  }
+
+  @Test
+  void chart_passes_the_linter_with_its_optional_objects() throws Exception {
+    String values =
+        "image=a,networkPolicy.enabled=true,podMonitor.enabled=true,podMonitor.labels.b=c";
+    Outcome lint = helm("lint", "--strict", CHART, "--set", values);
+    assertThat(lint.status()).as(lint.output()).isZero();
+    assertThat(helm("template", "paceline", CHART, "--set", values).output())
+        .contains("kind: NetworkPolicy", "kind: PodMonitor", "\n    b: \"c\"\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "agent.enabled=true                 | --set image=",
+        "image=a,agent.hostNetwrok=true     | hostNetwrok",
+        "image=a,agent.restartGrace=2m      | restartGrace",
+        "image=a,tokens.web.rights=register | rights",
+      })
+  void invalid_values_are_rejected_by_name(String values, String error) throws Exception {
+    Outcome outcome = helm("template", "paceline", CHART, "--set", values);
+    assertThat(outcome.status()).isNotZero();
+    assertThat(outcome.output()).contains(error);
+  }
+
+  private static Outcome helm(String... arguments) throws IOException, InterruptedException {
+    Stream<String> program = Stream.of(RealProgram.HELM.path().toString());
+    return run(Stream.concat(program, Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  private static Outcome run(String... words) throws IOException, InterruptedException {
+    ProcessBuilder command = new ProcessBuilder(words).redirectErrorStream(true);
+    command.environment().put("HELM_BIN", RealProgram.HELM.path().toString());
+    Process process = command.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Outcome(process.waitFor(), output);
+  }
+}

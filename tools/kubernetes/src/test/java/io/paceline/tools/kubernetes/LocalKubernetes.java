@@ -1,0 +1,134 @@
+package io.paceline.tools.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The cluster of the script {@code cluster}: the nodes n1 to n3, and a machine outside. Commands
+ * run on that machine, in a folder that has the project's {@code deploy}. Thread-safe.
+ */
+final class LocalKubernetes implements AutoCloseable {
+  static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  static final List<String> NODES = List.of("n1", "n2", "n3");
+
+  private static final String IMAGE = "registry.example.com/paceline:0.1.0";
+  private static final long COMMAND_MINUTES_MAX = 10;
+
+  private final boolean ipv6;
+  private final Path folder;
+  private final Map<String, String> environment = new HashMap<>();
+
+  /**
+   * @param family ipv4, ipv6 or dual
+   */
+  LocalKubernetes(String family, Path temporary) throws IOException {
+    ipv6 = family.equals("ipv6");
+    folder = temporary;
+    Files.createSymbolicLink(folder.resolve("deploy"), PROJECT.resolve("deploy"));
+    Path jar = PROJECT.resolve("sidecar/target/paceline.jar");
+    Path command = Files.createDirectory(folder.resolve("bin")).resolve("paceline");
+    Files.writeString(
+        command,
+        "#!/bin/sh\nexec '%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar '%s' \"$@\"\n"
+            .formatted(JAVA, jar));
+    Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
+
+    environment.put("PATH", command.getParent() + ":" + System.getenv("PATH"));
+    environment.put("KUBE_NAME", "test");
+    environment.put("KUBE_FAMILY", family);
+    environment.put("KUBERNETES_DIR", RealProgram.KUBERNETES.path().toString());
+    environment.put("HELM_BIN", RealProgram.HELM.path().toString());
+    environment.put("JDK_ROOT", RealProgram.JDK_ROOT.path().toString());
+    // The variables of the guide's first section.
+    environment.put("IMAGE", IMAGE);
+    environment.put("DNS_ADDRESS", ipv6 ? "fd96::53" : "10.96.0.53");
+    environment.put("POD_NETWORK", ipv6 ? "fd44::/16" : "10.244.0.0/16");
+    environment.put("OWN_ADDRESS", ipv6 ? "fd77::1" : "198.19.0.1");
+  }
+
+  /** Starts the cluster, in place of one that a killed test has left, and loads the image. */
+  void start() {
+    run("down");
+    run("up");
+    run("image", IMAGE);
+  }
+
+  /** Whether the first address of a pod is of IPv6. */
+  boolean isIpv6() {
+    return ipv6;
+  }
+
+  /** The disk of a node, where it has {@code /var/lib}. */
+  Path varLib(String node) {
+    return Path.of(shell("echo $KUBE_STATE"), node, "lib");
+  }
+
+  /** Runs a script on the machine outside, and returns its output. Each command must succeed. */
+  String shell(String script) {
+    return run("outside", "bash", "-euo", "pipefail", "-c", script);
+  }
+
+  /** The same for the script {@code cluster} itself. */
+  String run(String... arguments) {
+    try {
+      Path out = Files.createTempFile(folder, "out", null);
+      Path errors = Files.createTempFile(folder, "errors", null);
+      Process process =
+          command(arguments).redirectOutput(out.toFile()).redirectError(errors.toFile()).start();
+      process.getOutputStream().close();
+      process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES);
+      int status = process.destroyForcibly().waitFor();
+      String output = Files.readString(out);
+      assertThat(status)
+          .as("%s%n%s%s", String.join(" ", arguments), output, Files.readString(errors))
+          .isZero();
+      return output.strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted", e);
+    }
+  }
+
+  /** Follows the output of a command of {@code cluster} that runs until it is ended. */
+  TimedOutput follow(String... arguments) {
+    try {
+      return new TimedOutput(command(arguments).redirectErrorStream(true).start());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Follows the objects that {@code kubectl get} selects: a line for each, and for each change. */
+  TimedOutput watch(String selection, String jsonPath) {
+    String get = "exec kubectl get %s --watch -o jsonpath='%s{\"\\n\"}'";
+    return follow("outside", "bash", "-c", get.formatted(selection, jsonPath));
+  }
+
+  private ProcessBuilder command(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.add(0, PROJECT.resolve("tools/kubernetes/cluster").toString());
+    ProcessBuilder command = new ProcessBuilder(words).directory(folder.toFile());
+    command.environment().putAll(environment);
+    return command;
+  }
+
+  @Override
+  public void close() throws IOException {
+    run("down");
+    Files.delete(folder.resolve("deploy"));
+  }
+}

@@ -1,0 +1,99 @@
+package io.paceline.tools.kubernetes;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/**
+ * A process that looks up the service web ten times a second, and calls one of the addresses. It
+ * has no cache and never retries. It prints a line for each lookup: see {@link WebTraffic.Sample}.
+ */
+final class WebCaller {
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
+  /** The C library's, for DNS. */
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Name WEB = Name.fromConstantString("web.service.consul.");
+
+  private final SimpleResolver resolver;
+  private final int type;
+
+  private WebCaller(InetSocketAddress server, int type) {
+    this.resolver = new SimpleResolver(server);
+    this.type = type;
+    resolver.setTimeout(TIMEOUT);
+  }
+
+  /** Takes the address and the port of a DNS server, and the type of record. */
+  public static void main(String[] arguments) {
+    InetSocketAddress server = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
+    WebCaller caller = new WebCaller(server, Type.value(arguments[2]));
+    ExecutorService threads = Executors.newCachedThreadPool(); // a slow call delays no other
+    for (long next = System.nanoTime(); !System.out.checkError(); next += PERIOD.toNanos()) {
+      LockSupport.parkNanos(next - System.nanoTime());
+      threads.execute(caller::sample);
+    }
+    System.exit(0);
+  }
+
+  private void sample() {
+    long sentMillis = System.currentTimeMillis();
+    List<String> addresses = new ArrayList<>();
+    String status = lookUp(addresses);
+    long answeredMillis = System.currentTimeMillis();
+    String call =
+        addresses.isEmpty()
+            ? "no address"
+            : call(addresses.get(ThreadLocalRandom.current().nextInt(addresses.size())));
+    System.out.println(
+        "sample|%d|%d|%s|%s|%s"
+            .formatted(sentMillis, answeredMillis, status, String.join(",", addresses), call));
+  }
+
+  private String lookUp(List<String> addresses) {
+    try {
+      Message response = resolver.send(Message.newQuery(Record.newRecord(WEB, type, DClass.IN)));
+      for (Record record : response.getSection(Section.ANSWER)) {
+        InetAddress address =
+            record instanceof ARecord a ? a.getAddress() : ((AAAARecord) record).getAddress();
+        addresses.add(address.getHostAddress());
+      }
+      return Rcode.string(response.getRcode());
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
+  /** The pods respond with their names. */
+  private static String call(String address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(address, 8080), (int) TIMEOUT.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return response.contains("\r\n\r\nweb-") ? "ok" : address + ": wrong response";
+    } catch (IOException e) {
+      return address + ": " + e;
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.paceline.tools.kubernetes;
+
+import static org.awaitility.Awaitility.await;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** A running {@link WebCaller}, and what it has seen. All times are of this machine's clock. */
+final class WebTraffic implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /**
+   * A lookup and its call.
+   *
+   * @param status the response code, or why there is none
+   * @param call "ok", or why it failed
+   */
+  record Sample(
+      long sentMillis, long answeredMillis, String status, Set<String> addresses, String call) {
+    static Sample parse(String line) {
+      String[] fields = line.split("\\|", -1);
+      Set<String> addresses =
+          Arrays.stream(fields[4].split(","))
+              .filter(address -> !address.isEmpty())
+              .collect(Collectors.toSet());
+      return new Sample(
+          Long.parseLong(fields[1]), Long.parseLong(fields[2]), fields[3], addresses, fields[5]);
+    }
+
+    boolean isAnswered() {
+      return status.equals("NOERROR");
+    }
+
+    boolean callFailed() {
+      return !call.equals("ok");
+    }
+  }
+
+  private final String place;
+  private final TimedOutput output;
+
+  private WebTraffic(String place, TimedOutput output) {
+    this.place = place;
+    this.output = output;
+    awaitSample(System.currentTimeMillis(), sample -> !sample.callFailed());
+  }
+
+  /** A caller in the network namespace of a new pod on n3. It asks CoreDNS, which is on n1. */
+  static WebTraffic fromPod(LocalKubernetes cluster) {
+    String container =
+        cluster.shell(
+            """
+            kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "n3"}}' -- sleep 86400 >&2
+            kubectl wait pod/caller --for condition=Ready --timeout 3m >&2
+            kubectl get pod caller -o jsonpath='{.status.containerStatuses[0].containerID}' | cut -d/ -f3
+            """);
+    String pid =
+        cluster.run(
+            "on",
+            "n3",
+            "cat",
+            "/run/containerd/io.containerd.runtime.v2.task/k8s.io/" + container + "/init.pid");
+    String server = cluster.isIpv6() ? "fd96::10" : "10.96.0.10";
+    return start(cluster, "pod", server, 53, "on", "n3", "nsenter", "--net", "--target", pid);
+  }
+
+  /** A caller on the machine outside. It asks the agent of that machine. */
+  static WebTraffic fromOutside(LocalKubernetes cluster) {
+    return start(cluster, "outside", "127.0.0.1", 8600, "outside");
+  }
+
+  private static WebTraffic start(
+      LocalKubernetes cluster, String place, String server, int port, String... prefix) {
+    List<String> words = new ArrayList<>(List.of(prefix));
+    words.addAll(List.of(LocalKubernetes.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    words.addAll(List.of("-cp", System.getProperty("java.class.path"), WebCaller.class.getName()));
+    words.addAll(List.of(server, Integer.toString(port), cluster.isIpv6() ? "AAAA" : "A"));
+    return new WebTraffic(place, cluster.follow(words.toArray(String[]::new)));
+  }
+
+  /** An IP address as the samples have it. */
+  static String canonical(String address) {
+    try {
+      return InetAddress.getByName(address).getHostAddress();
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(address, e);
+    }
+  }
+
+  String place() {
+    return place;
+  }
+
+  /**
+   * The lookups that were sent in a period, in that order. It waits until all of them have ended.
+   */
+  List<Sample> between(long fromMillis, long toMillis) {
+    awaitSample(toMillis + WebCaller.TIMEOUT.toMillis(), sample -> true);
+    return samples().stream()
+        .filter(sample -> sample.sentMillis >= fromMillis && sample.sentMillis < toMillis)
+        .toList();
+  }
+
+  /** Waits for a matching lookup that is sent after a moment. */
+  void awaitSample(long afterMillis, Predicate<Sample> condition) {
+    await("a lookup from " + place)
+        .atMost(PATIENCE)
+        .until(
+            () -> samples().stream().filter(s -> s.sentMillis > afterMillis).anyMatch(condition));
+  }
+
+  /**
+   * The time from a change until the first answer after which all answers show it. The pause
+   * between two lookups adds up to 100 ms.
+   */
+  static long delayMillis(long changedMillis, List<Sample> samples, Predicate<Sample> showsIt) {
+    Sample first = null;
+    for (Sample sample : samples) {
+      if (sample.sentMillis >= changedMillis && sample.isAnswered()) {
+        first = !showsIt.test(sample) ? null : first == null ? sample : first;
+      }
+    }
+    if (first == null) {
+      throw new AssertionError("the answers do not show the change at " + changedMillis);
+    }
+    return first.answeredMillis - changedMillis;
+  }
+
+  private List<Sample> samples() {
+    return output.lines().stream()
+        .map(TimedOutput.Line::text)
+        .filter(text -> text.startsWith("sample|"))
+        .map(Sample::parse)
+        .sorted(Comparator.comparingLong(Sample::sentMillis))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    output.close();
+  }
+}
