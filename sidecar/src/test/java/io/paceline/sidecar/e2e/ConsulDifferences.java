@@ -57,6 +57,8 @@ final class ConsulDifferences {
           difference(".*/agent/members", "$[].Port", OWN),
           difference(".*/agent/self", "$.Member.Tags.pl", "it has a catalog"),
           difference(".*/agent/members", "$[].Tags.pl", "it has a catalog"),
+          difference(".*/agent/self", "$.Member.Tags.pl_agent", "its services outlive it"),
+          difference(".*/agent/members", "$[].Tags.pl_agent", "its services outlive it"),
           difference(".*/agent/self", "$.Meta", TAGS),
           difference(".*/catalog/nodes.*", "$[srv1].Meta", TAGS),
           difference(".*/health/service/api", "$[].Node.Meta", TAGS),
