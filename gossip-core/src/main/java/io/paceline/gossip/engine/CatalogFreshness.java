@@ -79,7 +79,11 @@ public final class CatalogFreshness {
     int peersUp = Math.max(0, serf.membersUp() - 1);
     boolean wasIsolated = isolation.isolatedSinceNanos() != null;
     isolation.judge(nowNanos, peersUp);
+    boolean wasSearching = search.isSearching();
     search.judge(nowNanos, peersUp, swim.isVerifying());
+    if (wasSearching && !search.isSearching() && search.isLong(nowNanos)) {
+      catalog.onClusterFoundLate(nowNanos);
+    }
     Long isolatedSince = isolation.isolatedSinceNanos();
     boolean isolated = isolatedSince != null;
     if ((wasIsolated && !isolated) || nowNanos - lastInputNanos >= PAUSE.toNanos()) {

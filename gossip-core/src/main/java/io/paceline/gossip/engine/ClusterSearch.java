@@ -10,6 +10,8 @@ final class ClusterSearch {
   /** How long a node waits for remembered peers, and for its seeds once it has other peers. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private static final Duration LONG = Duration.ofSeconds(2);
+
   private final SeedJoiner seeds;
 
   private boolean searching;
@@ -39,6 +41,11 @@ final class ClusterSearch {
   /** Whether the first attempts are about to begin, or still under way. */
   boolean isPromising() {
     return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying();
+  }
+
+  /** Whether the search has gone on for so long that peers may have joined through this node. */
+  boolean isLong(long nowNanos) {
+    return nowNanos - sinceNanos >= LONG.toNanos();
   }
 
   void end() {

@@ -297,6 +297,11 @@ public final class CatalogProtocol {
     catchUp.knowsMembers(value);
   }
 
+  /** This node has found members of which its earlier peers do not know yet. */
+  public void onClusterFoundLate(long nowNanos) {
+    catchUp.onClusterFoundLate(nowNanos);
+  }
+
   /** Sets the freshness that readers see. */
   public void freshness(Freshness value) {
     view.freshness(value);

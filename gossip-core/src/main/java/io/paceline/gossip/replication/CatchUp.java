@@ -46,6 +46,7 @@ final class CatchUp {
 
   private boolean running;
   private boolean knowsMembers = true;
+  private boolean membersSpreading;
   private @Nullable Target target;
   private @Nullable Long firstResponseNanos;
   private @Nullable Timer retry;
@@ -64,10 +65,19 @@ final class CatchUp {
 
   /** What this node tells a peer that catches up. */
   Completeness completeness() {
-    if (!knowsMembers) {
+    if (!knowsMembers || (running && membersSpreading)) {
       return Completeness.UNSTATED;
     }
     return running ? Completeness.PARTIAL : Completeness.COMPLETE;
+  }
+
+  /**
+   * A peer that has joined through this node would take its partial catalog for that of the whole
+   * cluster, until gossip has brought it the other members.
+   */
+  void onClusterFoundLate(long nowNanos) {
+    membersSpreading = true;
+    timers.at(nowNanos + RETRY_NANOS, now -> membersSpreading = false);
   }
 
   /** Starts, or starts again: earlier responses no longer count. */
