@@ -43,9 +43,20 @@ public final class CrashRun implements Checker {
   /** Handshake 3, request and response with their acks 4, close 3. */
   private static final int PACKETS_PER_CONNECTION = 10;
 
-  /** The times until the last member has removed the instance, and an idle member's traffic. */
-  record Result(
-      Duration refused, Duration silent, double packetsPerSecond, double bytesPerSecond) {}
+  /**
+   * The watches of a member cost the same in any cluster. Simulating the push/pulls of 5,000
+   * members for that long takes over five minutes.
+   */
+  private static final int IDLE_MEMBERS_MAX = 500;
+
+  /** Time for a registration to reach every member. */
+  private static final Duration SPREAD = Duration.ofSeconds(4);
+
+  /** The times until the last member has removed the instance. */
+  record Hidden(Duration refused, Duration silent) {}
+
+  /** What an idle member sends. */
+  record Idle(double packetsPerSecond, double bytesPerSecond) {}
 
   private final Simulation simulation;
   private final Set<String> showing = new HashSet<>();
@@ -64,40 +75,40 @@ public final class CrashRun implements Checker {
     simulation.watch(this);
   }
 
-  /** Runs both arms and prints a table. */
+  /** Measures both and prints them. */
   public static void run(long seed, int members, PrintStream out) {
-    out.println("seed " + seed + ": " + members + " members");
-    MarkdownTable table =
-        new MarkdownTable(
-            "watches",
-            "killed, ms",
-            "killed with its address, ms",
-            "idle packets/s",
-            "idle bytes/s");
+    Hidden hidden = new CrashRun(seed, members, true).kills();
+    out.printf(
+        "seed %d, %d members: hidden everywhere after %d ms, or %d ms if the address vanishes too%n",
+        seed, members, hidden.refused.toMillis(), hidden.silent.toMillis());
+    int idle = Math.min(members, IDLE_MEMBERS_MAX);
+    MarkdownTable table = new MarkdownTable("members", "watches", "idle packets/s", "idle bytes/s");
     for (boolean watches : List.of(true, false)) {
-      Result result = new CrashRun(seed, members, watches).run();
+      Idle sent = new CrashRun(seed, idle, watches).idle();
       table.row(
+          number(idle, 0),
           watches ? "with" : "without",
-          number(result.refused.toNanos() / 1e6, 0),
-          number(result.silent.toNanos() / 1e6, 0),
-          number(result.packetsPerSecond, 2),
-          number(result.bytesPerSecond, 0));
+          number(sent.packetsPerSecond, 2),
+          number(sent.bytesPerSecond, 0));
     }
     out.println(table);
   }
 
-  Result run() {
+  Hidden kills() {
     VirtualNode first = register(simulation.nodes().get(0));
     VirtualNode second = register(simulation.nodes().get(1));
+    simulation.run(SPREAD);
+    return new Hidden(
+        kill(first, node -> node.crash(true)), kill(second, VirtualNode::crashWithAddress));
+  }
+
+  Idle idle() {
     simulation.run(SETTLE);
     Traffic traffic = Traffic.of(simulation);
     simulation.run(IDLE);
     double memberSeconds = (double) simulation.nodes().size() * IDLE.toSeconds();
     long packets = traffic.packets() + PACKETS_PER_CONNECTION * traffic.streamsOpened();
-    long bytes = traffic.bytes();
-    Duration refused = kill(first, node -> node.crash(true));
-    Duration silent = kill(second, VirtualNode::crashWithAddress);
-    return new Result(refused, silent, packets / memberSeconds, bytes / memberSeconds);
+    return new Idle(packets / memberSeconds, traffic.bytes() / memberSeconds);
   }
 
   private static VirtualNode register(VirtualNode owner) {

@@ -8,12 +8,17 @@ import org.junit.jupiter.api.Test;
 /** The goals of ADR 97 in virtual time, in a cluster that reports need several hops to cross. */
 final class CrashRunTest {
   @Test
-  void watches_hide_a_killed_member_within_half_a_second_for_a_tenth_more_idle_traffic() {
-    CrashRun.Result with = new CrashRun(1, 150, true).run();
-    CrashRun.Result without = new CrashRun(1, 150, false).run();
+  void watches_hide_a_killed_member_within_half_a_second() {
+    CrashRun.Hidden with = new CrashRun(1, 150, true).kills();
     assertThat(with.refused()).isLessThan(Duration.ofMillis(100));
     assertThat(with.silent()).isLessThan(Duration.ofMillis(500));
-    assertThat(without.refused()).isGreaterThan(Duration.ofSeconds(4));
+    assertThat(new CrashRun(1, 150, false).kills().refused()).isGreaterThan(Duration.ofSeconds(4));
+  }
+
+  @Test
+  void watches_add_at_most_a_tenth_to_the_idle_traffic() {
+    CrashRun.Idle with = new CrashRun(1, 50, true).idle();
+    CrashRun.Idle without = new CrashRun(1, 50, false).idle();
     assertThat(with.packetsPerSecond() / without.packetsPerSecond()).isBetween(1.0, 1.1);
     assertThat(with.bytesPerSecond() / without.bytesPerSecond()).isLessThan(1.1);
   }
