@@ -2,7 +2,8 @@
  * Answers DNS and mDNS queries from a service catalog. Start with {@link
  * io.paceline.dns.DnsServer}.
  */
-@SuppressWarnings("requires-automatic") // JmDNS and JNA have no module descriptor.
+// io.paceline is compiled later. JmDNS and JNA have no module descriptor.
+@SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.dns {
   requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
@@ -22,4 +23,10 @@ module io.paceline.dns {
 
   exports io.paceline.dns;
   exports io.paceline.dns.config;
+
+  // Not API.
+  exports io.paceline.dns.mdns to
+      io.paceline;
+  exports io.paceline.dns.resolve to
+      io.paceline;
 }

@@ -19,6 +19,8 @@ module io.paceline {
   // Not API.
   exports io.paceline.secrets to
       io.paceline.sidecar;
+  exports io.paceline.seeds to
+      io.paceline.sidecar;
   exports io.paceline.wiring to
       io.paceline.sidecar;
 }

@@ -23,6 +23,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.validation.Arguments;
 import io.paceline.wiring.AcknowledgingRegistry;
@@ -396,12 +397,25 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * The members to join through, written as for the agent's {@code --join}: {@code HOST} or
-     * {@code HOST:PORT}. They are tried in the background for as long as the member runs, and may
-     * include this member. Default: none; other members may join this one.
+     * The members to join through, written as for the agent's {@code --join}. They are looked up
+     * and tried in the background for as long as the member runs, and should include this member.
+     * Default: none; other members may join this one.
+     *
+     * <ul>
+     *   <li>{@code HOST[:PORT]}: an address, or all addresses of a DNS name
+     *   <li>{@code srv:NAME[@SERVER[:PORT]]}: the targets of SRV records, with their ports
+     *   <li>{@code mdns}: the members on the local link that have the same key and label
+     *   <li>{@code exec:PROGRAM [ARGUMENT…]}: the addresses that a command prints
+     * </ul>
      */
     public Builder join(String... seeds) {
       settings.seeds = List.of(seeds);
+      return this;
+    }
+
+    /** Adds a source of seeds of your own, beside those of {@link #join} and of earlier calls. */
+    public Builder seedProvider(SeedProvider provider) {
+      settings.seedProviders.add(requireNonNull(provider, "provider"));
       return this;
     }
 

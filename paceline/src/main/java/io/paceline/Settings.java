@@ -8,9 +8,11 @@ import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.secrets.KeyFile;
+import io.paceline.seeds.SeedSyntax;
 import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,6 +65,7 @@ final class Settings {
   boolean shutdownHook = true;
 
   @Nullable List<String> seeds;
+  final List<SeedProvider> seedProviders = new ArrayList<>();
   @Nullable Keys keys;
   @Nullable String bind;
   @Nullable Path dataDirectory;
@@ -83,7 +86,12 @@ final class Settings {
   /** Reads the files and resolves the addresses. */
   Resolved resolve() throws IOException {
     Optional<AgentlessConfig> agentless = consul();
-    boolean asksForGossip = seeds != null || keys != null || bind != null || !gossip.isEmpty();
+    boolean asksForGossip =
+        seeds != null
+            || !seedProviders.isEmpty()
+            || keys != null
+            || bind != null
+            || !gossip.isEmpty();
     return asksForGossip || agentless.isEmpty()
         ? withGossip(agentless)
         : withoutGossip(agentless.get());
@@ -116,7 +124,7 @@ final class Settings {
   private GossipConfig gossip(InetSocketAddress address) throws IOException {
     String first = name == null ? defaultName(UUID.randomUUID()) : name;
     GossipConfig.Builder builder = GossipConfig.builder(first).bind(address);
-    Optional.ofNullable(seeds).ifPresent(builder::seeds);
+    SeedSyntax.configure(builder, seeds == null ? List.of() : seeds, seedProviders);
     Optional.ofNullable(dataDirectory).ifPresent(builder::dataDirectory);
     Optional.ofNullable(datacenter).ifPresent(dc -> builder.tag(DATACENTER_TAG, dc));
     if (keys != null) {

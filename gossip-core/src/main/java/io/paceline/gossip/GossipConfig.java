@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.collect.OrderedMap;
 import io.paceline.concurrent.Unloading;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -20,6 +21,7 @@ import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.transport.SeedProviders;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wire.Keyring;
@@ -68,6 +70,7 @@ public abstract class GossipConfig {
         .name(name)
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
         .seeds(List.of())
+        .seedProviders(List.of())
         .tags(Map.of())
         .tuning(GossipTuning.lan().build())
         .leaveTimeout(Duration.ofSeconds(5))
@@ -117,6 +120,9 @@ public abstract class GossipConfig {
 
   /** The members to join through. Their names are resolved again while the node runs. */
   public abstract List<String> seeds();
+
+  /** Further sources of seeds, which are asked repeatedly while the node runs. */
+  public abstract List<SeedProvider> seedProviders();
 
   /** The node's initial metadata, at most 512 bytes encoded. */
   public abstract Map<String, String> tags();
@@ -208,7 +214,7 @@ public abstract class GossipConfig {
             verifyIncoming(),
             verifyOutgoing());
     return new NettyDriver.Settings(
-        name(), bind(), wire, tuning().streamTimeout(), joinPolicy()::allows);
+        name(), bind(), wire, tuning().streamTimeout(), joinPolicy()::allows, providers());
   }
 
   /**
@@ -238,11 +244,22 @@ public abstract class GossipConfig {
 
   /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
   final List<String> withPort(List<String> written) {
-    int port = consulLanPool().isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
     return written.stream()
-        .map(seed -> HostAndPort.parse(seed, port).toString())
+        .map(seed -> HostAndPort.parse(seed, seedPort()).toString())
         .distinct()
         .toList();
+  }
+
+  private int seedPort() {
+    return consulLanPool().isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
+  }
+
+  final SeedProviders providers() {
+    return SeedProviders.of(seedProviders(), seedPort());
+  }
+
+  final boolean hasSeeds() {
+    return !seeds().isEmpty() || !seedProviders().isEmpty();
   }
 
   // ---- the rules ----
@@ -258,6 +275,7 @@ public abstract class GossipConfig {
     advertise().ifPresent(this::requireAdvertisable);
     requireNoZone(advertise().orElse(bind()).getAddress());
     security().requireEncryption(bind());
+    seedProviders().forEach(this::requireSeparable);
     announced(tags(), 65_535); // validates them together with the added tags
     if (wan().isCandidate()) {
       checkCandidate(wan());
@@ -265,6 +283,19 @@ public abstract class GossipConfig {
     if (consulLanPool().isPresent() && label().isPresent()) {
       throw new IllegalArgumentException(
           "Consul's pool does not support a label: " + label().get());
+    }
+  }
+
+  /** Otherwise all unprotected clusters of a network would become one. */
+  private void requireSeparable(SeedProvider provider) {
+    boolean encrypted = !keys().isEmpty() && verifyIncoming() && verifyOutgoing();
+    boolean separate = encrypted || label().isPresent() || bind().getAddress().isLoopbackAddress();
+    if (provider.listsOtherClusters() && !separate) {
+      throw new IllegalArgumentException(
+          "seed "
+              + provider.name()
+              + " also finds other clusters, so it needs a key that is"
+              + " enforced (--key-file) or a label (--cluster)");
     }
   }
 
@@ -440,6 +471,9 @@ public abstract class GossipConfig {
       return seeds(List.of(value));
     }
 
+    /** Replaces the providers, whose seeds are used beside {@link #seeds}. Default: none. */
+    public abstract Builder seedProviders(List<SeedProvider> value);
+
     /** Replaces all tags. */
     public abstract Builder tags(Map<String, String> value);
 
@@ -567,6 +601,7 @@ public abstract class GossipConfig {
      */
     public GossipConfig build() {
       seeds(List.copyOf(seeds()));
+      seedProviders(List.copyOf(seedProviders()));
       tags(OrderedMap.copyOf(tags()));
       keys(List.copyOf(keys()));
       allow(List.copyOf(allow()));
@@ -578,6 +613,8 @@ public abstract class GossipConfig {
     abstract Builder label(Optional<String> value);
 
     abstract List<String> seeds();
+
+    abstract List<SeedProvider> seedProviders();
 
     abstract Map<String, String> tags();
 

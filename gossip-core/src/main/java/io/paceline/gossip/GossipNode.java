@@ -153,8 +153,7 @@ public final class GossipNode implements AutoCloseable {
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
-    boolean hasSeeds = !config.seeds().isEmpty();
-    driver.commands(List.of(new Command.ExpectCluster(hasSeeds, lastPeers.size()))).join();
+    driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), lastPeers.size()))).join();
     catalog.restore(store.lastRegistrations()).join(); // before any other request
   }
 
@@ -193,8 +192,10 @@ public final class GossipNode implements AutoCloseable {
     gossiping = true;
     driver.receive();
     wan.start();
-    if (!config.seeds().isEmpty()) {
-      join(config.seeds(), new CompletableFuture<>());
+    if (config.hasSeeds()) {
+      join(
+          new Command.Join(config.withPort(config.seeds()), config.providers().kinds()),
+          new CompletableFuture<>());
     }
     driver.command(new Command.Rejoin(lastPeers), () -> null);
   }
@@ -227,16 +228,15 @@ public final class GossipNode implements AutoCloseable {
    */
   public CompletableFuture<Integer> join(List<String> seeds) {
     CompletableFuture<Integer> result = new CompletableFuture<>();
-    return join(seeds, result).thenCompose(begun -> result);
+    return join(new Command.Join(config.withPort(seeds)), result).thenCompose(begun -> result);
   }
 
-  private CompletableFuture<Void> join(List<String> seeds, CompletableFuture<Integer> result) {
-    List<String> withPort = config.withPort(seeds);
+  private CompletableFuture<Void> join(Command.Join join, CompletableFuture<Integer> result) {
     return driver.command(
-        new Command.Join(withPort),
+        join,
         () -> {
-          events.seeds().add(withPort);
-          events.joins().add(result, withPort);
+          events.seeds().add(join.seeds());
+          events.joins().add(result, List.copyOf(join.seeds().keySet()));
           return null;
         });
   }

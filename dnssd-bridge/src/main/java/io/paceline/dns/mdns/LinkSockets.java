@@ -114,11 +114,8 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     sender.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
     sender.bind(new InetSocketAddress(address, MdnsMessage.PORT));
 
-    InetAddress group =
-        address instanceof Inet4Address
-            ? InetAddress.getByAddress(GROUP_IPV4)
-            : Inet6Address.getByAddress(null, GROUP_IPV6, index);
-    InetSocketAddress destination = new InetSocketAddress(group, MdnsMessage.PORT);
+    InetSocketAddress destination = group(address, index);
+    InetAddress group = destination.getAddress();
     if (!senderByGroup.containsKey(destination)) {
       DatagramChannel listener = open(group);
       listener.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
@@ -128,6 +125,15 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
       senderByGroup.put(destination, sender);
     }
     byAddress.put(own, sender);
+  }
+
+  /** The multicast group of an address's family, on the interface with this index. */
+  static InetSocketAddress group(InetAddress address, int index) throws IOException {
+    InetAddress group =
+        address instanceof Inet4Address
+            ? InetAddress.getByAddress(GROUP_IPV4)
+            : Inet6Address.getByAddress(null, GROUP_IPV6, index);
+    return new InetSocketAddress(group, MdnsMessage.PORT);
   }
 
   /** An unbound socket for an address of this host, or for a group. */

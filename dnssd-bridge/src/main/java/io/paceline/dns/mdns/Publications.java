@@ -47,7 +47,7 @@ final class Publications {
   /** A label of a service type (RFC 6335 section 5.1), without its length limit of 15. */
   private static final Pattern TYPE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,60}[a-z0-9])?");
 
-  private static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
+  static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
 
   /** Begins the default host name of a member. */
   static final String HOST_PREFIX = "paceline-";

@@ -63,7 +63,7 @@ final class ClusterSearch {
     if (!searching) {
       return;
     }
-    boolean awaitsSeed = needsSeed && !seeds.listOnlyLocal();
+    boolean awaitsSeed = needsSeed && (verifying || !seeds.listOnlyLocal());
     if (awaitsSeed && peersUp == 0) {
       sinceNanos = nowNanos; // alone, it waits for its seeds indefinitely
     }

@@ -6,6 +6,7 @@ import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.KeyOperation;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,10 +26,27 @@ public sealed interface Command {
   /** The engine is about to be stopped, so its last catalog must not claim to be current. */
   record Stop() implements Command {}
 
-  /** Join through these seeds, {@code HOST} or {@code HOST:PORT} each, and keep trying. */
-  record Join(List<String> seeds) implements Command {
+  /** Join through these seeds, by their names for {@link Outbox#resolve}, and keep trying. */
+  record Join(Map<String, SeedKind> seeds) implements Command {
     public Join {
-      seeds = List.copyOf(seeds);
+      seeds = OrderedMap.copyOf(seeds);
+    }
+
+    /** Seeds that are written {@code HOST} or {@code HOST:PORT}. */
+    public Join(List<String> hosts) {
+      this(hosts, Map.of());
+    }
+
+    /** Hosts, followed by providers. */
+    public Join(List<String> hosts, Map<String, SeedKind> providers) {
+      this(all(hosts, providers));
+    }
+
+    private static Map<String, SeedKind> all(List<String> hosts, Map<String, SeedKind> providers) {
+      Map<String, SeedKind> all = new LinkedHashMap<>();
+      hosts.forEach(host -> all.put(host, SeedKind.ofHost(host)));
+      all.putAll(providers);
+      return all;
     }
   }
 

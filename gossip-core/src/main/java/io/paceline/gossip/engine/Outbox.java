@@ -9,7 +9,7 @@ public interface Outbox extends SwimOutbox {
   void event(EngineEvent event);
 
   /**
-   * Resolve a seed, {@code HOST} or {@code HOST:PORT}, off this thread; the answer comes back as
+   * Resolve a seed, a host or the name of a provider, off this thread; the answer comes back as
    * {@link GossipEngine#onResolved}.
    */
   void resolve(String seed);

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
  * not ack, another process is joined there only if
  *
  * <ul>
- *   <li>the seed is a host name that still lists the address when no DNS cache can hold the record
- *       of the former member any more, or
+ *   <li>the seed is a host name or provider that still lists the address when no DNS cache can hold
+ *       the record of the former member any more, or
  *   <li>the seed is an IP address, and the process there knows a member of this cluster, or is
  *       twice found alone: the former member's successor under a new name. An empty push/pull shows
  *       that. It is answered like any other, and names no member.
@@ -118,6 +118,12 @@ final class SeedDialer {
   boolean isAwaited(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.awaited;
+  }
+
+  /** Whether the last dial of an address that has a result has failed. */
+  boolean hasFailed(PeerAddress address) {
+    Target target = targets.get(address);
+    return target != null && target.failures > 0;
   }
 
   /** Forgets addresses that no seed has any more. */

@@ -1,6 +1,5 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
@@ -8,6 +7,7 @@ import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,9 @@ import java.util.random.RandomGenerator;
  * only. Once it leads to a peer, or lists the local address only, it is resolved every {@link
  * #REFRESH}, and less often in a large cluster. All waits are jittered, so that many nodes do not
  * dial one seed at once.
+ *
+ * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
+ * as another cluster's. It keeps no node waiting, and is dialed again with the longer pauses.
  */
 final class SeedJoiner {
   static final Duration RETRY = Duration.ofSeconds(5);
@@ -41,7 +44,7 @@ final class SeedJoiner {
 
   /** One seed as the user named it. */
   private static final class Seed {
-    final boolean isIpAddress;
+    final SeedKind kind;
     List<PeerAddress> addresses = List.of();
     boolean resolving;
 
@@ -51,8 +54,8 @@ final class SeedJoiner {
     long askedNanos;
     long resolvedNanos;
 
-    Seed(String name) {
-      isIpAddress = HostAndPort.parse(name, PeerAddress.DEFAULT_PORT).isIpAddress();
+    Seed(SeedKind kind) {
+      this.kind = kind;
     }
   }
 
@@ -75,12 +78,13 @@ final class SeedJoiner {
   }
 
   /** Tries the seeds at once, the known ones too. */
-  void join(long nowNanos, List<String> names) {
-    for (String name : names) {
-      Seed seed = seeds.computeIfAbsent(name, Seed::new);
-      seed.trying = true;
-      resolve(nowNanos, name, seed);
-    }
+  void join(long nowNanos, Map<String, SeedKind> kinds) {
+    kinds.forEach(
+        (name, kind) -> {
+          Seed seed = seeds.computeIfAbsent(name, unused -> new Seed(kind));
+          seed.trying = true;
+          resolve(nowNanos, name, seed);
+        });
     if (!ticking && !seeds.isEmpty()) {
       ticking = true;
       scheduleTick(nowNanos);
@@ -104,10 +108,21 @@ final class SeedJoiner {
         .anyMatch(address -> dialer.isPeer(nowNanos, address));
   }
 
-  /** Whether there are seeds, and each lists the local address and no other. */
+  /** Whether there are seeds, and each shows that this node is the only one of its cluster. */
   boolean listOnlyLocal() {
-    List<PeerAddress> local = List.of(swim.local().address());
-    return !seeds.isEmpty() && seeds.values().stream().allMatch(s -> s.addresses.equals(local));
+    return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
+  }
+
+  private boolean listsOnlyLocal(Seed seed) {
+    PeerAddress local = swim.local().address();
+    return !seed.addresses.isEmpty()
+        && seed.addresses.stream().allMatch(each -> each.equals(local) || isForeign(seed, each));
+  }
+
+  private boolean isForeign(Seed seed, PeerAddress address) {
+    return seed.kind == SeedKind.SHARED_LIST
+        && dialer.hasFailed(address)
+        && !dialer.isAliveMember(address);
   }
 
   private void resolve(long nowNanos, String name, Seed seed) {
@@ -141,9 +156,8 @@ final class SeedJoiner {
     }
     List<PeerAddress> others = withoutLocal(seed.addresses);
     boolean settled =
-        others.isEmpty()
-            ? !seed.addresses.isEmpty()
-            : others.stream().anyMatch(address -> dialer.isPeer(nowNanos, address));
+        listsOnlyLocal(seed)
+            || others.stream().anyMatch(address -> dialer.isPeer(nowNanos, address));
     return !settled || nowNanos - seed.resolvedNanos >= forClusterSize(REFRESH.toNanos());
   }
 
@@ -193,19 +207,21 @@ final class SeedJoiner {
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
     peer.ifPresent(address -> out.event(new EngineEvent.SeedTried(name, address, "", 0)));
     boolean early = retryNanos < RETRY.toNanos(); // the first dial may well be answered yet
-    for (PeerAddress address : chosen(others)) {
-      dialer.dial(nowNanos, address, seed.isIpAddress, peer.isEmpty(), early);
+    for (PeerAddress address : chosen(seed, others)) {
+      boolean urgent = peer.isEmpty() && !isForeign(seed, address);
+      dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);
     }
   }
 
   /** Picks a few addresses of a long list at random, so that dead ones cannot starve the rest. */
-  private List<PeerAddress> chosen(List<PeerAddress> others) {
+  private List<PeerAddress> chosen(Seed seed, List<PeerAddress> others) {
     List<PeerAddress> missing = new ArrayList<>(others);
     missing.removeIf(dialer::isAliveMember);
     if (missing.size() > DIALS_MAX) {
       for (int i = 0; i < DIALS_MAX; i++) {
         Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
       }
+      missing.sort(Comparator.comparing(address -> isForeign(seed, address))); // those come last
       return missing.subList(0, DIALS_MAX);
     }
     return missing;

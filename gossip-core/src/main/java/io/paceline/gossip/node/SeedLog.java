@@ -1,11 +1,11 @@
 package io.paceline.gossip.node;
 
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
+import io.paceline.gossip.engine.SeedKind;
 import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -29,7 +29,9 @@ public final class SeedLog {
     /** A peer has one of its addresses. */
     REACHED,
     /** It lists the local address only. */
-    LOCAL
+    LOCAL,
+    /** It lists members of other clusters only. */
+    FOREIGN
   }
 
   private static final class Seed {
@@ -37,6 +39,7 @@ public final class SeedLog {
     final Set<String> errors = new HashSet<>();
     long failingSinceNanos;
     boolean warns;
+    boolean shared;
   }
 
   private final Map<String, Seed> seeds = new LinkedHashMap<>();
@@ -53,8 +56,11 @@ public final class SeedLog {
   }
 
   /** Adds seeds that the engine is joining through. */
-  public void add(List<String> names) {
-    names.forEach(name -> seeds.putIfAbsent(name, new Seed()));
+  public void add(Map<String, SeedKind> kinds) {
+    kinds.forEach(
+        (name, kind) ->
+            seeds.computeIfAbsent(name, unused -> new Seed()).shared =
+                kind == SeedKind.SHARED_LIST);
   }
 
   void onTried(SeedTried tried) {
@@ -64,7 +70,20 @@ public final class SeedLog {
             "joined through seed {} at {}", DisplayText.excerpt(tried.seed()), tried.address());
       }
     } else if (tried.pending() == 0) {
+      onFailed(tried);
+    }
+  }
+
+  private void onFailed(SeedTried tried) {
+    Seed seed = seeds.get(tried.seed());
+    if (seed == null || !seed.shared) {
       onError(tried.seed(), "could not join " + tried.address(), tried.error());
+    } else if (seed.outcome != Outcome.REACHED && changes(tried.seed(), Outcome.FOREIGN)) {
+      log.info(
+          "seed {} lists other processes, such as {}, but none has accepted this node's key and"
+              + " label; resolving it again in the background",
+          DisplayText.excerpt(tried.seed()),
+          tried.address());
     }
   }
 

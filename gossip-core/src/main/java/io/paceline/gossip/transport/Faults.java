@@ -2,6 +2,7 @@ package io.paceline.gossip.transport;
 
 import io.paceline.validation.DisplayText;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ public final class Faults {
 
   private final Logger log;
   private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+  private final Set<String> expected = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates empty counters.
@@ -64,12 +66,22 @@ public final class Faults {
   public void count(String kind, Object peer, String detail) {
     Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
     counted.increment();
-    long since = counted.toReport(System.nanoTime());
+    long since = expected.contains(kind) ? 0 : counted.toReport(System.nanoTime());
     if (since == 1) {
       log.warn("{}, peer {}: {}", kind, peer, DisplayText.excerpt(detail));
     } else if (since > 1) {
       log.warn("{}, {} times, last peer {}: {}", kind, since, peer, DisplayText.excerpt(detail));
     }
+  }
+
+  /** Counts a fault that the caller logs. */
+  void countOnly(String kind) {
+    kinds.computeIfAbsent(kind, k -> new Kind()).increment();
+  }
+
+  /** From now on, a kind is counted but not logged. */
+  void expect(String kind) {
+    expected.add(kind);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.paceline.gossip.transport;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 
 import io.netty.channel.Channel;
@@ -9,6 +10,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.Outbox;
+import io.paceline.gossip.engine.SeedKind;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.MessageSizer;
@@ -17,6 +19,7 @@ import io.paceline.gossip.wan.transport.WanDriver;
 import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
+import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.gossip.wire.WireOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,6 +51,13 @@ import org.slf4j.LoggerFactory;
 public final class NettyDriver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NettyDriver.class);
 
+  private static final List<Reason> OF_OTHER_CLUSTERS =
+      List.of(
+          Reason.BAD_LABEL,
+          Reason.UNDECRYPTABLE,
+          Reason.NOT_ENCRYPTED,
+          Reason.UNEXPECTED_ENCRYPTION);
+
   /**
    * The settings of a driver.
    *
@@ -56,13 +66,15 @@ public final class NettyDriver implements AutoCloseable {
    * @param wire label, encryption and compression
    * @param streamTimeout how long connecting, one message and its answer may take, each
    * @param allowed the permitted sources of packets and streams
+   * @param seedProviders are stopped with the driver
    */
   public record Settings(
       String nodeName,
       InetSocketAddress bind,
       WireOptions wire,
       Duration streamTimeout,
-      Predicate<InetAddress> allowed) {}
+      Predicate<InetAddress> allowed,
+      SeedProviders seedProviders) {}
 
   /** What a {@link WanDriver} uses of its node. */
   public record Shared(
@@ -109,7 +121,18 @@ public final class NettyDriver implements AutoCloseable {
             new PeerStream.Shared(streamCodec, limits, faults, traffic, settings.streamTimeout()),
             sources);
     this.sockets = Sockets.bind(loops, settings.bind(), streams::onAccepted);
-    this.resolver = new SeedResolver(settings.nodeName(), this::address);
+    this.resolver =
+        new SeedResolver(
+            settings.nodeName(),
+            settings.seedProviders(),
+            this::address,
+            () -> requireNonNull(engineLoop.state()).localMember().address(),
+            faults,
+            SeedResolver.TIME_LIMIT);
+    if (settings.seedProviders().kinds().containsValue(SeedKind.SHARED_LIST)) {
+      // The members of other clusters find this node as it finds them, and try to join it.
+      OF_OTHER_CLUSTERS.forEach(reason -> faults.expect(PeerStream.malformed(reason)));
+    }
   }
 
   /**

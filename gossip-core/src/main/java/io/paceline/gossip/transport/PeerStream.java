@@ -214,7 +214,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     release();
     reason = CloseReason.MALFORMED;
     String text = String.valueOf(problem.getMessage());
-    shared.faults().count("malformed stream: " + problem.reason(), peer, text);
+    shared.faults().count(malformed(problem.reason()), peer, text);
     if (id.outgoing() || problem.reason() == WireFormatException.Reason.BAD_LABEL) {
       ctx.close();
     } else {
@@ -328,5 +328,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
       shared.faults().bug("handling of streams", cause);
     }
     closeFor(ctx, CloseReason.IO_ERROR);
+  }
+
+  /** The kind under which {@link Faults} counts such a stream. */
+  static String malformed(WireFormatException.Reason reason) {
+    return "malformed stream: " + reason;
   }
 }

@@ -1,8 +1,13 @@
 package io.paceline.gossip.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.HostAndPort;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.ratelimit.TokenBucket;
 import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,27 +16,37 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up the addresses of seeds on threads of its own, because the JVM's resolver blocks, for
- * many seconds if a name server is unreachable. The threads end when there is nothing to look up.
- * The JVM itself caches what it found for 30 seconds, unless {@code networkaddress.cache.ttl} says
+ * Asks the provider of a seed for its entries, and looks up their addresses. It has threads of its
+ * own, because providers block, and so does the JVM's resolver. A seed occupies one thread at most,
+ * so one that hangs delays no other. The threads end when there is nothing to look up. The JVM
+ * itself caches what it found for 30 seconds, unless {@code networkaddress.cache.ttl} says
  * otherwise.
  */
 public final class SeedResolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
-  private static final int THREADS_MAX = 4;
+
+  static final Duration TIME_LIMIT = Duration.ofSeconds(30);
+  static final int ADDRESSES_MAX = 1024;
+
+  private static final int THREADS_FOR_HOSTS = 4;
   private static final int WAITING_MAX = 1024;
-  private static final int ADDRESSES_MAX = 1024;
   private static final long IDLE_SECONDS = 5;
 
   /**
@@ -54,20 +69,50 @@ public final class SeedResolver implements AutoCloseable {
     }
   }
 
+  private final SeedProviders providers;
   private final Supplier<InetSocketAddress> bound;
+  private final Supplier<InetSocketAddress> advertised;
+  private final Faults faults;
+  private final Duration timeLimit;
   private final OwnedThreads owned;
   private final ThreadPoolExecutor threads;
+
+  // guarded by this
+  private final Map<String, Lookup> running = new HashMap<>();
+  private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
+
+  /** A resolver for hosts only, none of which is this process. */
+  public SeedResolver(String name, Faults faults) {
+    this(
+        name,
+        SeedProviders.NONE,
+        () -> new InetSocketAddress(0),
+        () -> new InetSocketAddress(0),
+        faults,
+        TIME_LIMIT);
+  }
 
   /**
    * @param bound where this process listens, perhaps on a wildcard address
    */
-  public SeedResolver(String nodeName, Supplier<InetSocketAddress> bound) {
+  SeedResolver(
+      String name,
+      SeedProviders providers,
+      Supplier<InetSocketAddress> bound,
+      Supplier<InetSocketAddress> advertised,
+      Faults faults,
+      Duration timeLimit) {
+    this.providers = providers;
     this.bound = bound;
-    owned = new OwnedThreads("paceline-" + nodeName + "-resolver");
+    this.advertised = advertised;
+    this.faults = faults;
+    this.timeLimit = timeLimit;
+    owned = new OwnedThreads("paceline-" + name + "-resolver");
+    int size = THREADS_FOR_HOSTS + providers.byName().size();
     threads =
         new ThreadPoolExecutor(
-            THREADS_MAX,
-            THREADS_MAX,
+            size,
+            size,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_MAX),
@@ -77,46 +122,174 @@ public final class SeedResolver implements AutoCloseable {
 
   /** Hands the addresses to {@code then} on some thread, none if there are none. */
   public void resolve(String seed, Consumer<Found> then) {
-    try {
-      threads.execute(() -> then.accept(find(seed)));
-    } catch (RejectedExecutionException e) {
-      LOG.warn(
-          "could not resolve seed \"{}\"; retrying later: too many pending lookups",
-          DisplayText.excerpt(seed));
-      then.accept(Found.NOTHING);
-    }
+    lookup(seed)
+        .whenComplete(
+            (found, failure) -> {
+              if (failure != null) {
+                onFailure(seed, failure);
+              }
+              then.accept(failure == null ? found : Found.NOTHING);
+            });
   }
 
-  private Found find(String seed) {
-    HostAndPort parsed = HostAndPort.parse(seed, PeerAddress.DEFAULT_PORT);
-    try {
-      List<PeerAddress> others = new ArrayList<>();
-      boolean local = false;
-      for (InetAddress ip : InetAddress.getAllByName(parsed.host())) {
-        if (parsed.port() == bound.get().getPort() && isLocal(ip)) {
-          local = true;
-        } else if (others.size() < ADDRESSES_MAX) {
-          others.add(new PeerAddress(ip, parsed.port()));
+  /** A lookup that has timed out remains the seed's current one until its thread returns. */
+  private synchronized CompletableFuture<Found> lookup(String seed) {
+    Lookup lookup = running.get(seed);
+    if (lookup == null) {
+      lookup = new Lookup(seed);
+      try {
+        threads.execute(lookup);
+      } catch (RejectedExecutionException e) {
+        if (!threads.isShutdown()) {
+          faults.count("too many pending lookups of seeds", DisplayText.excerpt(seed), "");
+        }
+        return CompletableFuture.completedFuture(Found.NOTHING);
+      }
+      running.put(seed, lookup);
+      SharedThreads.failAfter(timeLimit, lookup.result).exceptionally(lookup::interrupt);
+    }
+    return lookup.result;
+  }
+
+  /** One call of a provider. */
+  private final class Lookup implements Runnable {
+    final CompletableFuture<Found> result = new CompletableFuture<>();
+    private final String seed;
+    private @Nullable Thread thread; // guarded by the resolver
+
+    Lookup(String seed) {
+      this.seed = seed;
+    }
+
+    @Override
+    public void run() {
+      runOn(Thread.currentThread());
+      try {
+        Found found = result.isDone() ? Found.NOTHING : find(seed);
+        runOn(null);
+        result.complete(found);
+      } catch (Exception | Error e) { // a provider is foreign code
+        runOn(null);
+        result.completeExceptionally(e);
+      }
+    }
+
+    private void runOn(@Nullable Thread current) {
+      synchronized (SeedResolver.this) {
+        thread = current;
+        if (current == null) {
+          running.remove(seed, this);
         }
       }
-      return new Found(others, local);
-    } catch (UnknownHostException | SocketException e) {
-      LOG.debug("could not resolve seed \"{}\"", DisplayText.excerpt(seed), e);
+    }
+
+    Found interrupt(Throwable timeout) {
+      synchronized (SeedResolver.this) {
+        if (thread != null) {
+          thread.interrupt();
+        }
+      }
       return Found.NOTHING;
     }
   }
 
-  private boolean isLocal(InetAddress ip) throws SocketException {
-    InetAddress listening = bound.get().getAddress();
-    return listening.isAnyLocalAddress()
+  private Found find(String seed) throws Exception {
+    List<String> entries = providers.get(seed).seeds(advertised.get());
+    List<PeerAddress> others = new ArrayList<>();
+    boolean local = false;
+    for (String entry : limited(seed, requireNonNull(entries, "the provider returned null"))) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      for (PeerAddress address : addresses(seed, entry)) {
+        if (isLocal(address)) {
+          local = true;
+        } else {
+          others.add(address);
+        }
+      }
+    }
+    return new Found(limited(seed, others), local);
+  }
+
+  /** A random part of a long list, so that each element has its turn. */
+  private <T> List<T> limited(String seed, List<T> all) {
+    if (all.size() <= ADDRESSES_MAX) {
+      return all;
+    }
+    report(seed, "too many seeds", "using " + ADDRESSES_MAX + " of " + all.size());
+    List<T> shuffled = new ArrayList<>(all);
+    Collections.shuffle(shuffled);
+    return new ArrayList<>(shuffled.subList(0, ADDRESSES_MAX));
+  }
+
+  /** An entry is never logged: a command may print anything, even a secret. */
+  private List<PeerAddress> addresses(String seed, @Nullable String entry) {
+    List<PeerAddress> addresses = new ArrayList<>();
+    try {
+      HostAndPort parsed = HostAndPort.parse(entry == null ? "" : entry, providers.defaultPort());
+      for (InetAddress ip : InetAddress.getAllByName(parsed.host())) {
+        addresses.add(new PeerAddress(ip, parsed.port()));
+      }
+    } catch (IllegalArgumentException e) {
+      report(seed, "malformed seed", "skipping an entry that is not HOST or HOST:PORT");
+    } catch (UnknownHostException e) {
+      LOG.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
+    }
+    return addresses;
+  }
+
+  private boolean isLocal(PeerAddress address) throws SocketException {
+    InetSocketAddress listening = bound.get();
+    InetAddress ip = address.ip();
+    if (address.port() != listening.getPort()) {
+      return false;
+    }
+    return listening.getAddress().isAnyLocalAddress()
         ? ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null
-        : ip.equals(listening);
+        : ip.equals(listening.getAddress());
+  }
+
+  private void onFailure(String seed, Throwable failure) {
+    if (!threads.isShutdown()) {
+      boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
+      String cause = late ? "no result within " + timeLimit.toSeconds() + " s" : failure.toString();
+      report(seed, "seed provider failed", "retrying: " + cause);
+    }
+  }
+
+  /** Counts a problem, and logs one a minute for each provider, and for all hosts together. */
+  private synchronized void report(String seed, String kind, String detail) {
+    faults.countOnly(kind);
+    String source = providers.byName().containsKey(seed) ? seed : "";
+    if (logsByProvider
+        .computeIfAbsent(source, unused -> TokenBucket.onePer(Duration.ofMinutes(1)))
+        .tryTake(System.nanoTime())) {
+      LOG.warn("{} ({}); {}", kind, DisplayText.excerpt(seed), DisplayText.excerpt(detail));
+    }
   }
 
   /** A lookup inside the operating system cannot be interrupted; its thread is a daemon. */
   @Override
   public void close() {
     threads.shutdownNow();
+    List<Lookup> abandoned;
+    synchronized (this) {
+      abandoned = List.copyOf(running.values());
+    }
+    abandoned.forEach(lookup -> lookup.result.complete(Found.NOTHING)); // ends its timer
+    providers.byName().forEach((name, each) -> owned.newThread(() -> stop(name, each)).start());
     owned.join(Duration.ofSeconds(1));
+  }
+
+  private static void stop(String name, SeedProvider provider) {
+    try {
+      provider.onStop();
+    } catch (Exception e) {
+      LOG.warn(
+          "could not stop seed provider {}: {}",
+          DisplayText.excerpt(name),
+          DisplayText.excerpt(e.toString()));
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.paceline.gossip.message.PeerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -181,6 +182,44 @@ class SeedJoinerTest {
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMinutes(10));
     assertThat(a.lookups).hasSizeBetween(9, 11); // every 60 s, and the next tick
+  }
+
+  // ---- providers ----
+
+  @Test
+  void a_node_that_a_provider_listed_alone_is_ready_and_later_merges_with_the_other_half() {
+    DialingEngine a = new DialingEngine(1);
+    a.dns.put("exec:list", List.of(address(1)));
+    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.Join(Map.of("exec:list", SeedKind.LIST)));
+    a.pass(Duration.ofSeconds(1));
+    assertThat(a.freshness().isCurrent()).isTrue();
+
+    a.appears("b", SEED, "c");
+    a.dns.put("exec:list", List.of(address(1), SEED));
+    a.pass(Duration.ofSeconds(21));
+    assertThat(a.knows("b")).isTrue();
+  }
+
+  @Test
+  void among_other_clusters_a_node_is_ready_after_it_has_tried_all_and_then_dials_rarely() {
+    DialingEngine a = new DialingEngine(1);
+    List<PeerAddress> foreign = IntStream.range(2, 42).mapToObj(DialingEngine::address).toList();
+    foreign.forEach(a::refuses);
+    a.dns.put("mdns", foreign);
+    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.Join(Map.of("mdns", SeedKind.SHARED_LIST)));
+    a.pass(Duration.ofMillis(100));
+    assertThat(a.freshness().isUnknown()).isTrue();
+
+    a.pass(Duration.ofSeconds(2));
+    assertThat(a.freshness().isCurrent()).isTrue();
+    assertThat(a.dials).extracting(Dial::to).containsExactlyInAnyOrderElementsOf(foreign);
+
+    a.pass(Duration.ofMinutes(10));
+    assertThat(gaps(a.dials.stream().filter(dial -> dial.to().equals(SEED)).toList()))
+        .isNotEmpty()
+        .allMatch(gap -> gap >= 14_000);
   }
 
   // ---- a seed's address at which a member failed ----

@@ -5,11 +5,12 @@ import static org.slf4j.event.Level.INFO;
 import static org.slf4j.event.Level.WARN;
 
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
+import io.paceline.gossip.engine.SeedKind;
 import io.paceline.gossip.message.PeerAddress;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class SeedLogTest {
 
   @BeforeEach
   void addSeed() {
-    log.add(List.of("seed"));
+    log.add(Map.of("seed", SeedKind.LIST));
   }
 
   @Test

@@ -238,7 +238,8 @@ final class NettyDriverTest {
             first.driver.address(),
             WireOptions.plain(),
             Duration.ofSeconds(1),
-            source -> true);
+            source -> true,
+            SeedProviders.NONE);
     EngineOwner owner = new IgnoringOwner();
 
     assertThatThrownBy(() -> NettyDriver.bind(same, owner))

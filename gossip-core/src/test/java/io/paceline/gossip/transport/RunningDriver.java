@@ -41,7 +41,8 @@ final class RunningDriver implements AutoCloseable {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     driver =
         NettyDriver.bind(
-            new NettyDriver.Settings("test", any, wire, streamTimeout, this::isAllowed),
+            new NettyDriver.Settings(
+                "test", any, wire, streamTimeout, this::isAllowed, SeedProviders.NONE),
             new Owner(),
             io);
     RecordingEngine[] made = new RecordingEngine[1];

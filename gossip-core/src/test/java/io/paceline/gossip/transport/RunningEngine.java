@@ -40,7 +40,9 @@ final class RunningEngine implements AutoCloseable {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     driver =
         NettyDriver.bind(
-            new NettyDriver.Settings("node", any, wire, streamTimeout, ip -> true), new Owner());
+            new NettyDriver.Settings(
+                "node", any, wire, streamTimeout, ip -> true, SeedProviders.NONE),
+            new Owner());
     EngineConfig config =
         EngineConfig.of("node", PeerAddress.of(driver.address()), Map.of(), SwimConfig.local());
     driver.start(

@@ -6,10 +6,10 @@ import static io.paceline.sidecar.options.OptionValues.naming;
 import static io.paceline.sidecar.options.OptionValues.toMap;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.host.LocalAddress;
+import io.paceline.seeds.SeedSyntax;
 import io.paceline.sidecar.options.OptionValues.Pair;
 import io.paceline.sidecar.options.OptionValues.Time;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
@@ -44,9 +44,9 @@ public final class ClusterOptions {
 
   @Option(
       names = "--join",
-      paramLabel = "HOST[:PORT]",
-      split = ",",
-      description = "members to join through; retried until one responds")
+      paramLabel = "SEED",
+      split = SeedSyntax.SEPARATOR,
+      description = "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
   private List<String> seeds = List.of();
 
   @Option(
@@ -163,10 +163,8 @@ public final class ClusterOptions {
         };
     ifGiven(reconnectTimeout, tuning::reconnectTimeout);
     GossipConfig.Builder gossip = GossipConfig.builder(node()).tuning(tuning.build());
-    // The seeds stay text, because a name is resolved again with every attempt.
-    seeds.forEach(
-        seed -> naming("--join", () -> HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT)));
-    gossip.agent(true).seeds(seeds).tags(tags());
+    naming("--join", () -> SeedSyntax.configure(gossip, seeds, List.of()));
+    gossip.agent(true).tags(tags());
     ifGiven(label, gossip::label);
     // The agent follows the interface or block of --bind, else that of --advertise.
     if (advertise != null) {

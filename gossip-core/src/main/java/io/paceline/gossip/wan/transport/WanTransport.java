@@ -69,8 +69,7 @@ final class WanTransport {
     this.tls = tls;
     this.codec = new PacketCodec(node.settings().wire().withCompress(false));
     // Not the pool's resolver: names of an unreachable datacenter could occupy all its threads.
-    this.resolver =
-        new SeedResolver(node.settings().nodeName() + "-wan", () -> new InetSocketAddress(0));
+    this.resolver = new SeedResolver(node.settings().nodeName() + "-wan", node.faults());
   }
 
   /** Binds the port, without accepting yet. From any other thread. */

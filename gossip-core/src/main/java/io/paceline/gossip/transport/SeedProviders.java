@@ -1,0 +1,43 @@
+package io.paceline.gossip.transport;
+
+import io.paceline.collect.OrderedMap;
+import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.engine.SeedKind;
+import io.paceline.gossip.message.PeerAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The seed providers of a node, by the names that its engine knows them by.
+ *
+ * @param defaultPort of the entries that have none
+ */
+public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
+  /** Every seed is a host. */
+  public static final SeedProviders NONE = of(List.of(), PeerAddress.DEFAULT_PORT);
+
+  /** Providers with equal names are numbered. */
+  public static SeedProviders of(List<SeedProvider> providers, int defaultPort) {
+    Map<String, SeedProvider> byName = new LinkedHashMap<>();
+    for (SeedProvider provider : providers) {
+      String name = provider.name();
+      byName.put(byName.containsKey(name) ? name + " #" + (byName.size() + 1) : name, provider);
+    }
+    return new SeedProviders(OrderedMap.copyOf(byName), defaultPort);
+  }
+
+  /** What the engine must know of each provider. */
+  public Map<String, SeedKind> kinds() {
+    Map<String, SeedKind> kinds = new LinkedHashMap<>();
+    byName.forEach(
+        (name, provider) ->
+            kinds.put(name, provider.listsOtherClusters() ? SeedKind.SHARED_LIST : SeedKind.LIST));
+    return kinds;
+  }
+
+  /** A seed that names no provider is a host: a provider with that one entry. */
+  SeedProvider get(String seed) {
+    return byName.getOrDefault(seed, self -> List.of(seed));
+  }
+}

@@ -1,0 +1,108 @@
+package io.paceline.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.SeedResolver.Found;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SeedResolverTest {
+  private static final InetSocketAddress SELF =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private final Faults faults = new Faults(SeedResolverTest.class);
+
+  private SeedResolver resolver(Duration timeLimit, SeedProvider provider) {
+    var providers = new SeedProviders(Map.of("provider", provider), SELF.getPort());
+    return new SeedResolver("test", providers, () -> SELF, () -> SELF, faults, timeLimit);
+  }
+
+  private static CompletableFuture<Found> resolve(SeedResolver resolver, String seed) {
+    CompletableFuture<Found> found = new CompletableFuture<>();
+    resolver.resolve(seed, found::complete);
+    return found;
+  }
+
+  @Test
+  void a_provider_that_throws_is_counted_and_asked_again() {
+    AtomicInteger calls = new AtomicInteger();
+    SeedProvider failsOnce =
+        self -> {
+          if (calls.incrementAndGet() == 1) {
+            throw new NoClassDefFoundError("driver");
+          }
+          return Arrays.asList("127.0.0.1", null, "a b", "127.0.0.1:1");
+        };
+    try (SeedResolver resolver = resolver(PATIENCE, failsOnce)) {
+      assertThat(resolve(resolver, "provider").join()).isEqualTo(Found.NOTHING);
+      assertThat(resolve(resolver, "provider").join())
+          .isEqualTo(new Found(List.of(new PeerAddress(SELF.getAddress(), 1)), true));
+    }
+    assertThat(faults.counts()).isEqualTo(Map.of("seed provider failed", 1L, "malformed seed", 2L));
+  }
+
+  @Test
+  void a_provider_that_hangs_occupies_one_thread_and_delays_no_other_seed() {
+    Semaphore gate = new Semaphore(0);
+    SeedProvider stuck =
+        self -> {
+          gate.acquireUninterruptibly();
+          return List.of();
+        };
+    try (SeedResolver resolver = resolver(PATIENCE.multipliedBy(2), stuck)) {
+      IntStream.range(0, 20).forEach(i -> resolve(resolver, "provider"));
+      assertThat(resolve(resolver, "127.0.0.1:1")).succeedsWithin(PATIENCE);
+      await().atMost(PATIENCE).until(() -> gate.getQueueLength() == 1);
+      gate.release();
+    }
+  }
+
+  @Test
+  void at_the_time_limit_a_call_fails_and_is_interrupted() {
+    CountDownLatch interrupted = new CountDownLatch(1);
+    SeedProvider slow =
+        self -> {
+          try {
+            new CountDownLatch(1).await();
+          } finally {
+            interrupted.countDown();
+          }
+          return List.of("127.0.0.1");
+        };
+    try (SeedResolver resolver = resolver(Duration.ofMillis(100), slow)) {
+      // On a busy host, the limit may pass before a call begins.
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  resolve(resolver, "provider").join().equals(Found.NOTHING)
+                      && interrupted.getCount() == 0);
+    }
+    assertThat(faults.counts()).containsKey("seed provider failed");
+  }
+
+  @Test
+  void of_thousands_of_addresses_a_different_part_is_used_each_time() {
+    List<String> many = IntStream.range(10_000, 60_000).mapToObj(p -> "127.0.0.1:" + p).toList();
+    try (SeedResolver resolver = resolver(PATIENCE, self -> many)) {
+      assertThat(resolve(resolver, "provider").join().others())
+          .hasSize(SeedResolver.ADDRESSES_MAX)
+          .isNotEqualTo(resolve(resolver, "provider").join().others());
+    }
+    assertThat(faults.counts()).containsEntry("too many seeds", 2L);
+  }
+}

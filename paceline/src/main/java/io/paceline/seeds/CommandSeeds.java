@@ -1,0 +1,89 @@
+package io.paceline.seeds;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.gossip.cluster.SeedProvider;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * The addresses that a command prints, separated by white space. It runs without a shell, and is
+ * killed when the node interrupts the call. Its arguments and its output may contain secrets, so no
+ * message has them. Immutable.
+ */
+final class CommandSeeds implements SeedProvider {
+  static final String PREFIX = "exec:";
+
+  /** Enough for 10,000 IPv4 addresses with their ports. */
+  static final int OUTPUT_BYTES_MAX = 256 * 1024;
+
+  private static final long POLL_MILLIS = 20;
+  private static final Pattern SPACE = Pattern.compile("\\s+");
+
+  private final List<String> command;
+
+  /**
+   * @param line the program and its arguments, separated by white space
+   */
+  CommandSeeds(String line) {
+    command = words(line);
+    if (command.isEmpty()) {
+      throw new IllegalArgumentException("seed \"exec:\" must be exec:PROGRAM [ARGUMENT...]");
+    }
+  }
+
+  private static List<String> words(String text) {
+    return SPACE.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
+  }
+
+  @Override
+  public List<String> seeds(InetSocketAddress self) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    try (InputStream stdout = process.getInputStream()) {
+      process.getOutputStream().close();
+      String output = read(process, stdout);
+      if (process.exitValue() != 0) {
+        throw new IOException("the command ended with status " + process.exitValue());
+      }
+      return words(output);
+    } finally {
+      kill(process);
+    }
+  }
+
+  /** It polls: a read ignores interrupts, and a child of the command may keep the pipe open. */
+  private static String read(Process process, InputStream stdout)
+      throws IOException, InterruptedException {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    for (boolean ended = false; !ended; ) {
+      ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      for (int bytes = stdout.available(); bytes > 0; bytes = stdout.available()) {
+        output.writeBytes(stdout.readNBytes(bytes));
+        if (output.size() > OUTPUT_BYTES_MAX) {
+          throw new IOException("the command printed more than " + OUTPUT_BYTES_MAX + " bytes");
+        }
+      }
+    }
+    return output.toString(UTF_8);
+  }
+
+  /** The parent ends first, so that it does not react to the end of its children. */
+  private static void kill(Process process) {
+    if (process.isAlive()) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Override
+  public String name() {
+    return PREFIX + command.get(0);
+  }
+}

@@ -1,0 +1,51 @@
+package io.paceline.seeds;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.dns.mdns.LinkMembers;
+import io.paceline.gossip.cluster.SeedProvider;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The members of all clusters on the link of the advertised address. It serves one node. */
+final class MdnsSeeds implements SeedProvider {
+  static final String NAME = "mdns";
+
+  private @Nullable LinkMembers link; // guarded by this
+
+  @Override
+  public List<String> seeds(InetSocketAddress self) throws IOException, InterruptedException {
+    return publish(self).find().stream().map(HostAndPort::toString).toList();
+  }
+
+  private synchronized LinkMembers publish(InetSocketAddress self)
+      throws IOException, InterruptedException {
+    if (Thread.interrupted()) { // the node has stopped, and would not end the publication
+      throw new InterruptedException();
+    }
+    if (link == null || !link.self().equals(self)) {
+      onStop();
+      link = new LinkMembers(self);
+    }
+    return link;
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean listsOtherClusters() {
+    return true;
+  }
+
+  @Override
+  public synchronized void onStop() {
+    if (link != null) {
+      link.close();
+      link = null;
+    }
+  }
+}

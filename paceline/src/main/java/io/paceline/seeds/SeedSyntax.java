@@ -1,0 +1,55 @@
+package io.paceline.seeds;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.SeedProvider;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads seeds as they are written for {@code --join}, {@code join(…)} and Spring's property.
+ *
+ * <pre>
+ * HOST[:PORT]    srv:NAME[@SERVER[:PORT]]    mdns    exec:PROGRAM [ARGUMENT…]
+ * </pre>
+ *
+ * <p>A host that is called {@code srv}, {@code mdns} or {@code exec} is written with its port.
+ * {@code GossipNode.join}, which HTTP clients can call, takes hosts only: they must not run
+ * commands.
+ */
+public final class SeedSyntax {
+  /** A regular expression for the commas of a list. Those after {@code exec:} are the command's. */
+  public static final String SEPARATOR = ",(?<!(?:^|,) {0,9}exec:.{1,9999})";
+
+  private SeedSyntax() {}
+
+  /**
+   * Sets the seeds and the providers of a builder. Nothing is resolved or run.
+   *
+   * @param custom further providers
+   * @throws IllegalArgumentException if a seed is malformed
+   */
+  public static GossipConfig.Builder configure(
+      GossipConfig.Builder gossip, List<String> seeds, List<SeedProvider> custom) {
+    List<String> hosts = new ArrayList<>();
+    List<SeedProvider> providers = new ArrayList<>();
+    for (String seed : seeds.stream().distinct().toList()) {
+      if (seed.equals(MdnsSeeds.NAME)) {
+        providers.add(new MdnsSeeds());
+      } else if (hasPrefix(seed, SrvSeeds.PREFIX)) {
+        providers.add(new SrvSeeds(seed.substring(SrvSeeds.PREFIX.length())));
+      } else if (hasPrefix(seed, CommandSeeds.PREFIX)) {
+        providers.add(new CommandSeeds(seed.substring(CommandSeeds.PREFIX.length())));
+      } else {
+        HostAndPort unused = HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT);
+        hosts.add(seed);
+      }
+    }
+    providers.addAll(custom);
+    return gossip.seeds(hosts).seedProviders(providers);
+  }
+
+  private static boolean hasPrefix(String seed, String prefix) {
+    return seed.startsWith(prefix) && !seed.substring(prefix.length()).matches("\\d+");
+  }
+}
