@@ -164,13 +164,6 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>3.3.1</version>
-        <exclusions>
-          <!-- Annotations only: a compiler or an embedder does not need them. -->
-          <exclusion>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_annotations</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -212,12 +205,6 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>2.15.0</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_annotations</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.ecwid.consul</groupId>
@@ -370,7 +357,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- Tests use the class path, as most applications do. StableApiIT covers the module path. -->
+            <!-- Tests use the class path, as most applications do. .ci/consumers covers the module path. -->
             <useModulePath>false</useModulePath>
             <compilerArgs>
               <!-- String concatenation as before Java 9. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->

@@ -60,12 +60,6 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <!-- javac needs the annotations that gson's class files refer to; they are not needed at run time. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

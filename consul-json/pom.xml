@@ -26,12 +26,6 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <!-- javac needs the annotations that gson's class files refer to; they are not needed at run time. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>

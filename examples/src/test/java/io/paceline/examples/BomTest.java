@@ -52,6 +52,22 @@ class BomTest {
         .containsExactly("${module.name}");
   }
 
+  /**
+   * Maven keeps one path to each artifact, so an exclusion on ours also applies to the other
+   * libraries of an application. Only the choice of logging is left to the application that way.
+   */
+  @Test
+  void libraries_exclude_nothing_that_another_library_could_need() throws Exception {
+    String excluded =
+        "/project[artifactId != 'sidecar' and artifactId != 'kubernetes']" // the agent
+            + "//dependency[not(scope = 'test' or optional = 'true')]//exclusion/artifactId";
+    List<String> exclusions = values(pom("."), excluded);
+    for (Document pom : published()) {
+      exclusions.addAll(values(pom, excluded));
+    }
+    assertThat(exclusions).containsOnly("spring-boot-starter-logging");
+  }
+
   /** All but the BOM itself. */
   private List<Document> published() throws Exception {
     List<Document> published = new ArrayList<>();
