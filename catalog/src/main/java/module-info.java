@@ -71,6 +71,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.probes,
       io.paceline.resolver,
       io.paceline.tls,
       io.paceline,

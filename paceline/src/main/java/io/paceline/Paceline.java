@@ -26,6 +26,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.RequiredLibraries;
 import io.paceline.wiring.AcknowledgingRegistry;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceCatalog;
@@ -116,7 +117,7 @@ public final class Paceline implements AutoCloseable {
               .orElse(cluster.registry());
       dns =
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | LinkageError e) {
       parts.close();
       node.ifPresent(GossipNode::shutdown);
       SharedThreads.awaitAllIfUnused();
@@ -588,6 +589,7 @@ public final class Paceline implements AutoCloseable {
      * #start} does.
      */
     public Paceline prepare() throws IOException {
+      RequiredLibraries.requireHostResolver();
       return new Paceline(settings.resolve(), settings.shutdownHook);
     }
 

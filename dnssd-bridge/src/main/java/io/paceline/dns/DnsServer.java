@@ -115,10 +115,11 @@ public final class DnsServer implements AutoCloseable {
    *
    * @throws java.net.BindException naming the address and the protocol, if it cannot listen there
    * @throws IllegalArgumentException if there are update keys, which need a registry
+   * @throws IllegalStateException naming a library that is missing from the class path
    * @throws IOException naming the TLS file that cannot be used
    */
   public static DnsServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
-    return start(config, catalog, NettyTransport.best());
+    return start(config, catalog, bestTransport());
   }
 
   /**
@@ -127,10 +128,16 @@ public final class DnsServer implements AutoCloseable {
    * @param registry that of {@link DnsConfig#node}; the catalog must show its services
    * @throws java.net.BindException naming the address and the protocol, if it cannot listen there
    * @throws IllegalArgumentException if there are update keys and no node is configured
+   * @throws IllegalStateException naming a library that is missing from the class path
    */
   public static DnsServer start(DnsConfig config, ServiceCatalog catalog, ServiceRegistry registry)
       throws IOException {
-    return start(config, catalog, requireNonNull(registry, "registry"), NettyTransport.best());
+    return start(config, catalog, requireNonNull(registry, "registry"), bestTransport());
+  }
+
+  private static NettyTransport bestTransport() {
+    DnsLibraries.requireForServer();
+    return NettyTransport.best();
   }
 
   static DnsServer start(DnsConfig config, ServiceCatalog catalog, NettyTransport transport)

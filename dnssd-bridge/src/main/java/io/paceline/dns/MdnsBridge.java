@@ -53,6 +53,7 @@ public final class MdnsBridge implements AutoCloseable {
       ServiceRegistry registry,
       ServiceCatalog published,
       Consumer<Set<String>> incomplete) {
+    DnsLibraries.requireForMulticast();
     requireNonNull(node, "node");
     requireNonNull(catalog, "catalog");
     requireNonNull(registry, "registry");

@@ -163,6 +163,7 @@ public final class GossipNode implements AutoCloseable {
    * catalog of the cluster has arrived.
    *
    * @throws IllegalArgumentException if a seed is on another host and the node is bound to loopback
+   * @throws IllegalStateException naming a library that is missing from the class path
    * @throws java.net.BindException if the port is in use; the message names it
    * @throws IOException if the node cannot listen or its data directory cannot be used
    */
@@ -177,6 +178,7 @@ public final class GossipNode implements AutoCloseable {
    * #startGossip}. In between, a process can start other servers that may fail.
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
+    GossipLibraries.require();
     config.requireReachableSeeds();
     NodeStore store = NodeStore.open(config.name(), config.dataDirectory());
     try {

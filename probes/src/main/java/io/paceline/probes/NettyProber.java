@@ -53,6 +53,7 @@ public final class NettyProber implements Prober {
 
   NettyProber(
       String nodeName, Predicate<? super InetAddress> reachable, TargetResolver.Lookup lookup) {
+    ProbeLibraries.require();
     String name = "paceline-" + nodeName + "-probes";
     this.loopThread = new OwnedThreads(work -> new FastThreadLocalThread(work, name));
     this.resolver = new TargetResolver(name + "-resolver", reachable, lookup);

@@ -68,6 +68,7 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Creates the client without connecting. */
   public static ServerGroup of(ConsulConfig config) {
+    ConsulLibraries.require();
     return new ServerGroup(config, new HttpTransport(config), System::nanoTime, new Random());
   }
 

@@ -6,15 +6,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -37,6 +35,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -82,9 +81,7 @@ public final class HttpServer implements AutoCloseable {
       Duration idle)
       throws IOException {
     boolean epoll = Epoll.isAvailable();
-    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    EventLoopGroup loop =
-        new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("paceline-http", true), io);
+    EventLoopGroup loop = newLoop(epoll);
     ChannelGroup connections = new DefaultChannelGroup(loop.next());
     Class<? extends ServerChannel> type =
         epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
@@ -111,6 +108,12 @@ public final class HttpServer implements AutoCloseable {
       stop(loop);
       throw e;
     }
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1 has only these groups
+  private static EventLoopGroup newLoop(boolean epoll) {
+    ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
+    return epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
   }
 
   private static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)

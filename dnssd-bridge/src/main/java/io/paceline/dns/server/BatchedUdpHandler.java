@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers datagrams in batches, with one system call for the queries and one for the responses. A
  * Netty channel binds, configures and closes the socket. Datagrams are read from a second
- * descriptor of the same socket. Owned by the channel's event loop.
+ * descriptor of the same socket. Owned by the channel's event loop. Needs Netty 4.2.
  */
 final class BatchedUdpHandler extends UdpHandler {
   /** After so many full batches the other sockets of the event loop have their turn. */

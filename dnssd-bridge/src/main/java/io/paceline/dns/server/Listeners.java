@@ -163,6 +163,7 @@ public final class Listeners {
         .option(ChannelOption.SO_BACKLOG, BACKLOG);
   }
 
+  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   private Bootstrap udp(ServerLoop loop, InetAddress address) {
     DatagramBatch batch = loop.batch();
     ChannelHandler handler =
@@ -176,7 +177,7 @@ public final class Listeners {
     }
     return bootstrap
         .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, UdpHandler.QUERY_BYTES_MAX)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveSlots());
+        .option(ChannelOption.RCVBUF_ALLOCATOR, new ReceiveSlots());
   }
 
   /** Netty reports a datagram's destination address only when it reads one datagram per call. */
@@ -188,10 +189,11 @@ public final class Listeners {
   }
 
   /** One address can be bound beside the wildcard; a datagram is read by each call. */
+  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   private Bootstrap datagrams(ServerLoop loop, InetAddress address, ChannelHandler handler) {
     var one = new FixedRecvByteBufAllocator(UdpHandler.QUERY_BYTES_MAX);
     return bootstrap(loop, transport.datagram().apply(address), handler)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, one)
+        .option(ChannelOption.RCVBUF_ALLOCATOR, one)
         .option(
             transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR,
             true);

@@ -2,27 +2,28 @@ package io.paceline.dns.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paceline.validation.RequiredLibraries;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
  * The kind of sockets to use: Linux's epoll where its native library loads, the JDK's NIO
- * elsewhere. With epoll and JNA, datagrams bypass Netty.
+ * elsewhere. With epoll, JNA and Netty 4.2, datagrams bypass Netty.
  *
- * @param io drives an event loop
+ * @param loop makes an event loop
  * @param datagram makes UDP sockets for an address. A dual-stack socket costs a conversion of each
  *     IPv4 address, so it is made for the wildcard only, which needs it
  * @param client makes connecting TCP sockets
@@ -31,12 +32,16 @@ import java.util.function.Function;
  * @param isBatched whether UDP is read and written by {@link BatchedUdpHandler}
  */
 public record NettyTransport(
-    IoHandlerFactory io,
+    Function<ThreadFactory, EventLoop> loop,
     Function<InetAddress, ChannelFactory<? extends Channel>> datagram,
     ChannelFactory<? extends Channel> client,
     ChannelFactory<? extends Channel> server,
     boolean isEpoll,
     boolean isBatched) {
+
+  /** Only {@link TicklessEventLoop} and {@link BatchedUdpHandler} need it (ADR 106). */
+  private static final boolean IS_NETTY_4_2 =
+      RequiredLibraries.isPresent(() -> TicklessEventLoop.class);
 
   public static NettyTransport best() {
     return available().get(0);
@@ -47,14 +52,14 @@ public record NettyTransport(
     if (!Epoll.isAvailable()) {
       return List.of(nio());
     }
-    return LinuxCalls.areAvailable()
+    return IS_NETTY_4_2 && LinuxCalls.areAvailable()
         ? List.of(epoll(true), epoll(false), nio())
         : List.of(epoll(false), nio());
   }
 
   private static NettyTransport epoll(boolean isBatched) {
     return new NettyTransport(
-        EpollIoHandler.newFactory(),
+        NettyTransport::epollLoop,
         NettyTransport::epollDatagram,
         EpollSocketChannel::new,
         EpollServerSocketChannel::new,
@@ -64,7 +69,7 @@ public record NettyTransport(
 
   private static NettyTransport nio() {
     return new NettyTransport(
-        NioIoHandler.newFactory(),
+        NettyTransport::nioLoop,
         address -> NioDatagramChannel::new,
         NioSocketChannel::new,
         NioServerSocketChannel::new,
@@ -72,10 +77,23 @@ public record NettyTransport(
         false);
   }
 
+  @SuppressWarnings("deprecation") // Netty 4.1 has only this group
+  private static EventLoop epollLoop(ThreadFactory threads) {
+    return IS_NETTY_4_2
+        ? TicklessEventLoop.epoll(threads)
+        : new EpollEventLoopGroup(1, threads).next();
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1 has only this group
+  private static EventLoop nioLoop(ThreadFactory threads) {
+    return IS_NETTY_4_2 ? TicklessEventLoop.nio(threads) : new NioEventLoopGroup(1, threads).next();
+  }
+
+  @SuppressWarnings("deprecation") // Netty 4.1 has no SocketProtocolFamily
   private static ChannelFactory<? extends Channel> epollDatagram(InetAddress address) {
     boolean four = address instanceof Inet4Address && !address.isAnyLocalAddress();
     return four
-        ? () -> new EpollDatagramChannel(SocketProtocolFamily.INET)
+        ? () -> new EpollDatagramChannel(io.netty.channel.socket.InternetProtocolFamily.IPv4)
         : EpollDatagramChannel::new;
   }
 }

@@ -59,7 +59,7 @@ public final class ServerLoop {
       QueryProcessor processor,
       @Nullable UpdateProcessor updates,
       boolean isBatched) {
-    this.executor = new TicklessEventLoop(threads, transport.io());
+    this.executor = transport.loop().apply(threads);
     this.processor = processor;
     this.recursor =
         new Recursor(config.recursors(), executor, transport.datagram(), transport.client());

@@ -1,16 +1,27 @@
 package io.paceline.dns.server;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
 import java.util.concurrent.ThreadFactory;
 
 /**
  * An event loop that waits without a timeout while no task is scheduled. Netty's own waits for one
- * second, so the kernel starts and cancels a timer between any two queries.
+ * second, so the kernel starts and cancels a timer between any two queries. Needs Netty 4.2.
  */
 final class TicklessEventLoop extends SingleThreadIoEventLoop {
-  TicklessEventLoop(ThreadFactory threads, IoHandlerFactory io) {
+  private TicklessEventLoop(ThreadFactory threads, IoHandlerFactory io) {
     super(null, threads, io);
+  }
+
+  static EventLoop epoll(ThreadFactory threads) {
+    return new TicklessEventLoop(threads, EpollIoHandler.newFactory());
+  }
+
+  static EventLoop nio(ThreadFactory threads) {
+    return new TicklessEventLoop(threads, NioIoHandler.newFactory());
   }
 
   @Override

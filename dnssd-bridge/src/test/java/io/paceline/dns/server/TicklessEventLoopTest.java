@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TicklessEventLoopTest {
   @EachTransport
   void has_a_deadline_only_while_a_task_is_scheduled(NettyTransport transport) throws Exception {
-    var loop = new TicklessEventLoop(Thread::new, transport.io());
+    var loop = (TicklessEventLoop) transport.loop().apply(Thread::new);
     try {
       assertThat(loop.submit(() -> loop.deadlineNanos()).get()).isEqualTo(-1);
       assertThat(loop.schedule(() -> "ran", 20, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES))
@@ -22,7 +22,7 @@ class TicklessEventLoopTest {
   @Test
   void shutdown_during_a_task_closes_the_sockets() throws InterruptedException {
     NettyTransport transport = NettyTransport.best();
-    var loop = new TicklessEventLoop(Thread::new, transport.io());
+    var loop = (TicklessEventLoop) transport.loop().apply(Thread::new);
     Channel socket = transport.server().newChannel();
     loop.register(socket).sync();
 
