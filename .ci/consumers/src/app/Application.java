@@ -1,0 +1,119 @@
+package app;
+
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.gossip.wan.WanConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import javax.naming.Context;
+import javax.naming.NamingException;
+import javax.naming.directory.InitialDirContext;
+
+/**
+ * Uses each part of Paceline that needs another library, and prints a line for each that works.
+ * Arguments: a directory with the files for TLS, and a Consul server.
+ */
+public final class Application {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+  private static final String ANY_PORT = "127.0.0.1:0";
+
+  public static void main(String[] args) throws Exception {
+    Path tls = Path.of(args[0]);
+    WanConfig exporting = wan(tls).exports(List.of("web")).build();
+    try (Paceline gateway = member("paris").dns(0).gossip(g -> g.wan(exporting)).start();
+        Paceline web = member("paris").join(text(gateway.node().address())).start();
+        Paceline berlin = linkedTo(gateway, tls);
+        Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[1]).start()) {
+      web.register("orders", 8080);
+      expect(8080, gateway.service("orders").await(PATIENCE), "gossip runs");
+
+      HttpServer server = healthyServer();
+      try {
+        int port = server.getAddress().getPort();
+        web.register(
+            ServiceInstance.builder("web").port(port).build(),
+            HealthCheck.http("http://localhost:" + port).interval(Duration.ofSeconds(1)).build());
+        expect(port, gateway.service("web").await(PATIENCE), "checks run");
+        expect(port, portInDns(gateway, "web.service.consul"), "DNS runs");
+        expect(port, berlin.service("web").await(PATIENCE), "datacenters are linked");
+      } finally {
+        server.stop(0);
+      }
+      expect(8300, agentless.service("consul").await(PATIENCE), "Consul is read");
+      System.out.println("resolved " + InetAddress.getByName("localhost"));
+    }
+  }
+
+  private static Paceline.Builder member(String datacenter) {
+    return Paceline.builder().datacenter(datacenter).key(KEY).bind(ANY_PORT);
+  }
+
+  private static Paceline linkedTo(Paceline gateway, Path tls) throws IOException {
+    String address = text(gateway.node().wan().address().orElseThrow());
+    WanConfig importing = wan(tls).join(List.of(address)).build();
+    return member("berlin").gossip(g -> g.wan(importing)).start();
+  }
+
+  private static WanConfig.Builder wan(Path tls) {
+    return WanConfig.builder()
+        .bind("127.0.0.1", 0)
+        .caFile(tls.resolve("ca.pem"))
+        .certificateFile(tls.resolve("gateway.pem"))
+        .keyFile(tls.resolve("gateway.key"));
+  }
+
+  private static HttpServer healthyServer() throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
+
+  /** Asks with the JDK's DNS client. */
+  private static int portInDns(Paceline server, String name) throws NamingException {
+    var dns =
+        new InitialDirContext(
+            new Hashtable<>(
+                Map.of(
+                    Context.INITIAL_CONTEXT_FACTORY,
+                    "com.sun.jndi.dns.DnsContextFactory",
+                    Context.PROVIDER_URL,
+                    "dns://" + text(server.dns().orElseThrow().address()))));
+    try {
+      Object srv = dns.getAttributes(name, new String[] {"SRV"}).get("SRV").get();
+      return Integer.parseInt(srv.toString().split(" ")[2]);
+    } finally {
+      dns.close();
+    }
+  }
+
+  private static String text(InetSocketAddress address) {
+    return "127.0.0.1:" + address.getPort();
+  }
+
+  private static void expect(int port, ServiceEntry found, String result) {
+    expect(port, found.instance().port(), result);
+  }
+
+  private static void expect(int port, int found, String result) {
+    if (found != port) {
+      throw new AssertionError("port " + found + " instead of " + port + " before: " + result);
+    }
+    System.out.println(result);
+  }
+}

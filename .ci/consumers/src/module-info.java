@@ -1,0 +1,5 @@
+module app {
+  requires io.paceline;
+  requires java.naming;
+  requires jdk.httpserver;
+}
