@@ -3,6 +3,7 @@ package io.paceline.dns.server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
@@ -81,12 +82,17 @@ public record NettyTransport(
   private static EventLoop epollLoop(ThreadFactory threads) {
     return IS_NETTY_4_2
         ? TicklessEventLoop.epoll(threads)
-        : new EpollEventLoopGroup(1, threads).next();
+        : loopOf(new EpollEventLoopGroup(1, threads));
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 has only this group
   private static EventLoop nioLoop(ThreadFactory threads) {
-    return IS_NETTY_4_2 ? TicklessEventLoop.nio(threads) : new NioEventLoopGroup(1, threads).next();
+    return IS_NETTY_4_2 ? TicklessEventLoop.nio(threads) : loopOf(new NioEventLoopGroup(1, threads));
+  }
+
+  /** By way of the interface: in the classes, {@code next} returns a type that Netty 4.1 lacks. */
+  private static EventLoop loopOf(EventLoopGroup group) {
+    return group.next();
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 has no SocketProtocolFamily
