@@ -25,8 +25,8 @@ import java.util.jar.JarFile;
  * lacks. A program finds only those on the paths that it takes. Argument: a file with a class path.
  */
 public final class Linkage {
-  /** The JDK, Paceline, and optional dependencies. */
-  private static final String UNCHECKED = "(\\[|java/|io/paceline/|com/sun/jna/|io/micrometer/).*";
+  /** The JDK, Paceline, optional dependencies, and annotations for the compiler. */
+  private static final String UNCHECKED = "(\\[|java/|io/paceline/|com/sun/jna/|io/micrometer/|com/google/auto/value/).*";
 
   /** Constant pool tags (JVMS section 4.4). */
   private static final int UTF8 = 1,

@@ -89,7 +89,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     counters.connections.increment();
     channel.closeFuture().addListener(closed -> slots.release(connection));
     channel.pipeline().addLast(connection);
-    long waitNanos = tls == null ? 0 : tls.reserve(ctx.executor().ticker().nanoTime());
+    long waitNanos = tls == null ? 0 : tls.reserve(System.nanoTime());
     if (waitNanos == 0) {
       serve(channel, address, loop, ctx.alloc());
     } else {

@@ -98,7 +98,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    lastActiveNanos = now(ctx);
+    lastActiveNanos = System.nanoTime();
     waitsForClient = true;
     watchIdleness(ctx, idleNanosMax);
   }
@@ -208,7 +208,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   }
 
   private void respond(ChannelHandlerContext ctx, ByteBuf query) {
-    lastActiveNanos = now(ctx);
+    lastActiveNanos = System.nanoTime();
     QueryOutcome outcome = loop.respond(query, client, true);
     if (outcome instanceof Answered answered) {
       WireBuffer response = answered.response();
@@ -243,7 +243,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   }
 
   private void write(ChannelHandlerContext ctx, ByteBuf responses) {
-    ctx.write(responses).addListener(taken -> lastActiveNanos = now(ctx));
+    ctx.write(responses).addListener(taken -> lastActiveNanos = System.nanoTime());
   }
 
   private void watchIdleness(ChannelHandlerContext ctx, long nanos) {
@@ -254,16 +254,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   private void checkIdleness(ChannelHandlerContext ctx) {
     // a client that waits for a recursor is not idle
-    long left = waiting > 0 ? idleNanosMax : idleNanosMax - (now(ctx) - lastActiveNanos);
+    long left = waiting > 0 ? idleNanosMax : idleNanosMax - (System.nanoTime() - lastActiveNanos);
     if (left > 0) {
       watchIdleness(ctx, left);
     } else {
       counters.connectionsTimedOut.increment();
       ctx.close();
     }
-  }
-
-  private static long now(ChannelHandlerContext ctx) {
-    return ctx.executor().ticker().nanoTime();
   }
 }
