@@ -50,7 +50,8 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.probes,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.testkit;
   exports io.paceline.files to
       io.paceline,
       io.paceline.gossip,

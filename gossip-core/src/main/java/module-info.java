@@ -28,11 +28,15 @@ module io.paceline.gossip {
 
   // Not API.
   exports io.paceline.gossip.engine to
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.testkit;
   exports io.paceline.gossip.message to
       io.paceline.http,
       io.paceline.sidecar,
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.testkit;
+  exports io.paceline.gossip.node to
+      io.paceline.testkit;
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
@@ -45,7 +49,8 @@ module io.paceline.gossip {
       io.paceline.simulator;
   exports io.paceline.gossip.transport to
       io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.testkit;
   exports io.paceline.gossip.wan.engine to
       io.paceline.simulator;
   exports io.paceline.gossip.wan.limits to

@@ -195,7 +195,9 @@ public abstract class GossipConfig {
         consulLanPool().isPresent()
             ? SerfConfig.consul(tuning().swim())
             : SerfConfig.of(tuning().swim());
-    return tuning().reconnectTimeout().map(preset::withRetention).orElse(preset);
+    SerfConfig dialing =
+        tuning().reconnectInterval().map(preset::withReconnectInterval).orElse(preset);
+    return tuning().reconnectTimeout().map(dialing::withRetention).orElse(dialing);
   }
 
   final EngineConfig engine(PeerAddress address, boolean hasKeys, int wanPort) {

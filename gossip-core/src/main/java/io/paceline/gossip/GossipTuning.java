@@ -109,6 +109,12 @@ public abstract class GossipTuning {
   public abstract int membersMax();
 
   /**
+   * How often the cluster dials a failed member (Serf: ReconnectInterval). The sides of a partition
+   * merge about this long after it has healed. By default 30 s.
+   */
+  public abstract Optional<Duration> reconnectInterval();
+
+  /**
    * How long a member that has failed or left is remembered; a failed one is dialed for as long
    * (Serf: ReconnectTimeout, TombstoneTimeout). By default 24 hours, and three days for a failed
    * member of Consul's LAN pool. A member that is cut off for longer denies its peers' services,
@@ -179,6 +185,9 @@ public abstract class GossipTuning {
     /** Sets {@link GossipTuning#membersMax()}. */
     public abstract Builder membersMax(int value);
 
+    /** Sets {@link GossipTuning#reconnectInterval()}. */
+    public abstract Builder reconnectInterval(Duration value);
+
     /** Sets {@link GossipTuning#reconnectTimeout()}. */
     public abstract Builder reconnectTimeout(Duration value);
 
@@ -191,6 +200,7 @@ public abstract class GossipTuning {
     public GossipTuning build() {
       GossipTuning tuning = autoBuild();
       tuning.swim(); // checks the values
+      tuning.reconnectInterval().ifPresent(time -> Arguments.positive("reconnect interval", time));
       tuning.reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
       return tuning;
     }

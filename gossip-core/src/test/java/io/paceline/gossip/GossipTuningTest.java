@@ -54,6 +54,14 @@ final class GossipTuningTest {
   }
 
   @Test
+  void reconnect_interval_is_that_of_serf_unless_it_is_set() {
+    GossipTuning tuning = GossipTuning.lan().reconnectInterval(ofSeconds(2)).build();
+    GossipConfig.Builder config = GossipConfig.lan("a");
+    assertThat(config.build().serf().memory().reconnectInterval()).hasSeconds(30);
+    assertThat(config.tuning(tuning).build().serf().memory().reconnectInterval()).hasSeconds(2);
+  }
+
+  @Test
   void local_preset_allows_a_join_as_much_time_as_the_lan_preset() {
     assertThat(GossipTuning.local().build().streamTimeout())
         .isEqualTo(GossipTuning.lan().build().streamTimeout());

@@ -80,6 +80,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
   }
 
+  /** The test kit reaches a node's sockets and threads here, which keeps them out of the API. */
+  public NettyDriver driver() {
+    return driver;
+  }
+
   // Reading.
 
   @Override

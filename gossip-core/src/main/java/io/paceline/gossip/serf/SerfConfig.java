@@ -145,6 +145,18 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
             memory.membersMax()));
   }
 
+  /** Returns a copy that dials failed members this often. */
+  public SerfConfig withReconnectInterval(Duration interval) {
+    return withMemory(
+        new Memory(
+            memory.reapInterval(),
+            interval,
+            memory.reconnectTimeout(),
+            memory.tombstoneTimeout(),
+            memory.intentTimeout(),
+            memory.membersMax()));
+  }
+
   /** Returns a copy with the given retention settings. */
   public SerfConfig withMemory(Memory value) {
     return new SerfConfig(leaving, value, events, queries);

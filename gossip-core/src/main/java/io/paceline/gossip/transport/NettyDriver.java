@@ -104,7 +104,8 @@ public final class NettyDriver implements AutoCloseable {
   private final PeerStreams streams;
   private volatile Sockets sockets;
   private @Nullable PacketSender sender; // set by start
-  private boolean closed;
+  private volatile Routing routing = Routing.DIRECT;
+  private volatile boolean closed;
 
   private NettyDriver(Settings settings, EngineOwner owner, EventLoops loops) throws IOException {
     this.settings = settings;
@@ -279,6 +280,16 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
+  /** Applies to the packets and streams that begin afterwards. */
+  public void route(Routing value) {
+    routing = value;
+  }
+
+  /** Whether {@link #close} has been called. */
+  public boolean isClosed() {
+    return closed;
+  }
+
   /** Whether the caller runs on either event loop. */
   public boolean isLoopThread() {
     return loops.engine().inEventLoop() || loops.streams().inEventLoop();
@@ -370,12 +381,14 @@ public final class NettyDriver implements AutoCloseable {
 
     @Override
     public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
-      packets.send(to, parts, checksum);
+      if (routing.deliversPacket(to)) {
+        packets.send(to, parts, checksum);
+      }
     }
 
     @Override
     public void openStream(StreamId stream, PeerAddress to, Message first) {
-      streams.open(stream, to, first);
+      streams.open(stream, routing.streamAddress(to), first);
     }
 
     @Override

@@ -1,0 +1,29 @@
+package io.paceline.gossip.transport;
+
+import io.paceline.gossip.message.PeerAddress;
+
+/**
+ * Where a driver sends its packets and streams. The test kit replaces it to partition nodes that
+ * share one IP address (ADR 105). Called on the engine's event loop, so it must not block.
+ */
+public interface Routing {
+  /** Everything goes to the peer. */
+  Routing DIRECT =
+      new Routing() {
+        @Override
+        public boolean deliversPacket(PeerAddress peer) {
+          return true;
+        }
+
+        @Override
+        public PeerAddress streamAddress(PeerAddress peer) {
+          return peer;
+        }
+      };
+
+  /** Whether a datagram for this peer is sent, or dropped. */
+  boolean deliversPacket(PeerAddress peer);
+
+  /** The address to connect to for a stream with this peer. */
+  PeerAddress streamAddress(PeerAddress peer);
+}
