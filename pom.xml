@@ -48,6 +48,8 @@
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
     <module>adapters/spring-cloud-consul</module>
+    <module>testkit</module>
+    <module>testkit/spring</module>
     <module>test-support</module>
     <module>test-support/fakes</module>
     <module>examples</module>
@@ -594,7 +596,7 @@
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
                 io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
-                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**
+                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**,io/paceline/testkit/**
               </includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>

@@ -130,6 +130,16 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>testkit-spring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

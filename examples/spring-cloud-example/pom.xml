@@ -57,6 +57,16 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>testkit-spring</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>

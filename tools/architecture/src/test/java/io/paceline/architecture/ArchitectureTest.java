@@ -198,7 +198,9 @@ class ArchitectureTest {
         .collect(toSet());
   }
 
-  /** Examples, tools and the test kit may use every module, so the diagram leaves them out. */
+  /**
+   * Examples, tools and the tests' helpers may use every module, so the diagram leaves them out.
+   */
   private static Set<Arrow> dependencies() {
     return classes.stream()
         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())

@@ -1,0 +1,128 @@
+package io.paceline.testkit;
+
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.message.PeerAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Forwards the TCP connections of one node to one peer. While they are partitioned, it holds back
+ * new connections, bytes and the end of a connection, as TCP does while its segments are lost.
+ * Thread-safe.
+ */
+final class StreamRelay implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final int BUFFER_BYTES = 8_192;
+
+  /** Blocks while the two nodes are partitioned. */
+  interface Gate {
+    void awaitOpen() throws InterruptedException;
+  }
+
+  private final PeerAddress peer;
+  private final Gate gate;
+  private final ServerSocket server;
+  private final OwnedThreads threads = new OwnedThreads("paceline-test-relay");
+  private final ExecutorService executor = Executors.newCachedThreadPool(threads);
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+
+  StreamRelay(PeerAddress peer, Gate gate) {
+    this.peer = peer;
+    this.gate = gate;
+    try {
+      server = new ServerSocket(0, 0, peer.ip());
+    } catch (IOException e) {
+      throw new UncheckedIOException("could not listen for streams to " + peer, e);
+    }
+    executor.execute(this::accept);
+  }
+
+  PeerAddress address() {
+    return PeerAddress.of((InetSocketAddress) server.getLocalSocketAddress());
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Socket opener = server.accept();
+        try {
+          executor.execute(() -> relay(opener));
+        } catch (RejectedExecutionException closed) {
+          opener.close();
+        }
+      }
+    } catch (IOException closed) {
+      // The relay has ended.
+    }
+  }
+
+  /** The opener sees a refused connection as a closed one. Gossip treats both alike. */
+  private void relay(Socket opener) {
+    Socket target = new Socket();
+    Set<Socket> both = Set.of(opener, target);
+    sockets.addAll(both); // if close() has missed them, the executor rejects the task below
+    try (opener;
+        target) {
+      gate.awaitOpen();
+      opener.setTcpNoDelay(true);
+      target.setTcpNoDelay(true);
+      target.connect(peer.toSocketAddress());
+      executor.execute(() -> forward(target, opener));
+      forward(opener, target);
+    } catch (IOException | InterruptedException | RejectedExecutionException ended) {
+      // The peer has stopped, or the relay has.
+    } finally {
+      sockets.removeAll(both);
+    }
+  }
+
+  /** Gossip never half-closes a stream, so the end of one direction ends both. */
+  private void forward(Socket from, Socket to) {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try (to) {
+      int count;
+      do {
+        count = read(from, buffer);
+        gate.awaitOpen();
+        to.getOutputStream().write(buffer, 0, Math.max(0, count));
+      } while (count >= 0);
+    } catch (IOException | InterruptedException ended) {
+      // The receiver has closed the connection, or the relay has.
+    }
+  }
+
+  /** A reset is an end too, and must not cross a partition either. */
+  private static int read(Socket from, byte[] buffer) {
+    try {
+      return from.getInputStream().read(buffer);
+    } catch (IOException reset) {
+      return -1;
+    }
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+    closeQuietly(server);
+    sockets.forEach(StreamRelay::closeQuietly);
+    threads.join(PATIENCE);
+  }
+
+  private static void closeQuietly(Closeable socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // The descriptor is released all the same.
+    }
+  }
+}

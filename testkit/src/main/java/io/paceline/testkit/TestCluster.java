@@ -1,0 +1,368 @@
+package io.paceline.testkit;
+
+import static java.util.Objects.requireNonNull;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.paceline.Paceline;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.Member;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster of real nodes in this JVM, for an application's tests. The nodes gossip over UDP and
+ * TCP on free ports of 127.0.0.1, and declare a member dead in about a second. A random label keeps
+ * them apart from all other clusters.
+ *
+ * <pre>{@code
+ * try (TestCluster cluster = new TestCluster()) {
+ *   TestNode orders = cluster.startStub("orders");
+ *   Paceline shop = cluster.start("shop").paceline();
+ *   orders.crash();
+ *   cluster.awaitConverged();
+ * }
+ * }</pre>
+ *
+ * <p>With JUnit, {@link TestClusterExtension} creates and closes it. Starting a node waits until
+ * the cluster has converged. A fault does not wait, so that a test can call in the time before the
+ * fault is detected.
+ *
+ * <p>The cluster and its {@link TestNode}s are for one thread at a time. Their {@link Paceline}s
+ * are thread-safe, and tests with different clusters may run in parallel.
+ */
+public final class TestCluster implements AutoCloseable {
+  private static final String LABEL_PREFIX = "test-";
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final long POLL_MILLIS = 5;
+
+  /** A node on a busy host has 600 ms to refute a suspicion. */
+  private static final GossipTuning FAST =
+      GossipTuning.local()
+          .probe(Duration.ofMillis(200), Duration.ofMillis(100))
+          .healthMultiplierMax(2)
+          .suspicionTimeoutMaxMultiplier(2)
+          .gossipInterval(Duration.ofMillis(20))
+          .retransmitMultiplier(4)
+          .pushPullInterval(Duration.ofSeconds(1))
+          .reconnectInterval(Duration.ofMillis(100))
+          .build();
+
+  private final String label;
+  private final TestNetwork network = new TestNetwork();
+  private final List<TestNode> nodes = new ArrayList<>();
+  private @Nullable TestNode application;
+  private boolean closed;
+
+  /** Creates a cluster without nodes. It opens no socket and starts no thread yet. */
+  public TestCluster() {
+    this(newLabel());
+  }
+
+  private TestCluster(String label) {
+    this.label = label;
+  }
+
+  /**
+   * Configures a node that a framework starts, for {@link #around}. It becomes a cluster of one on
+   * a free loopback port, with fast timers and a random label. Call it last: it replaces the
+   * builder's seeds, keys, bind address, label and timers. Thread-safe.
+   */
+  public static void isolate(Paceline.Builder builder) {
+    String label = newLabel();
+    builder.gossip(gossip -> confine(gossip, label));
+  }
+
+  /**
+   * Creates a cluster whose first node is one that runs already. The node outlives the cluster, and
+   * may be in one cluster after the other. This serves frameworks that keep an application running
+   * between tests. Thread-safe.
+   *
+   * @throws IllegalArgumentException if its builder was not passed to {@link #isolate}, if it is
+   *     closed, or if it has peers
+   */
+  public static TestCluster around(Paceline application) {
+    String label = TestNode.driverOf(application).shared().settings().wire().label();
+    if (!label.startsWith(LABEL_PREFIX)) {
+      throw new IllegalArgumentException(
+          application.name() + " was started without TestCluster.isolate(builder)");
+    }
+    if (TestNode.driverOf(application).isClosed() || application.node().members().size() > 1) {
+      throw new IllegalArgumentException(
+          application.name() + " is closed, or is still in another cluster");
+    }
+    TestCluster cluster = new TestCluster(label);
+    cluster.application = cluster.add(application, null);
+    return cluster;
+  }
+
+  private static String newLabel() {
+    return LABEL_PREFIX + UUID.randomUUID();
+  }
+
+  private static GossipConfig.Builder confine(GossipConfig.Builder gossip, String label) {
+    return gossip.bind(LOOPBACK, 0).seeds(List.of()).keys(List.of()).label(label).tuning(FAST);
+  }
+
+  // ---- nodes ----
+
+  /** Starts a node without services; see {@link #start(String, UnaryOperator)}. */
+  public TestNode start(String name) {
+    return start(name, builder -> builder);
+  }
+
+  /**
+   * Starts a node, and blocks as {@link #awaitConverged()} does. During a partition, it is on the
+   * side of the nodes that were not named. The name of a stopped node may be used again, which is a
+   * restart at another port.
+   *
+   * @param settings adds to the cluster's settings, for instance {@code builder -> builder.dns(0)}.
+   *     It runs on the calling thread
+   * @throws IllegalArgumentException if a running node has the name, or a setting is invalid
+   * @throws IllegalStateException if the cluster is closed
+   * @throws UncheckedIOException if a port or a file of the settings is unusable
+   * @throws AssertionError if the cluster does not converge
+   */
+  public TestNode start(String name, UnaryOperator<Paceline.Builder> settings) {
+    TestNode node = launch(name, settings, null);
+    awaitConverged();
+    return node;
+  }
+
+  /**
+   * Like {@link #startStub(String, HttpHandler)}. The server answers every request with status 200
+   * and the node's name as plain text.
+   */
+  public TestNode startStub(String service) {
+    String name = nextName(service);
+    return startStub(name, service, StubServer.answering(name));
+  }
+
+  /**
+   * Starts a stub service: an HTTP/1.1 server on a free port, and a node that registers it. The
+   * nodes of the service "orders" are named "orders-1", "orders-2" and so on. It blocks and fails
+   * as {@link #start(String, UnaryOperator)} does.
+   *
+   * @param handler answers the requests for all paths, on several threads. The exchange is closed
+   *     when it returns
+   */
+  public TestNode startStub(String service, HttpHandler handler) {
+    return startStub(nextName(service), service, requireNonNull(handler, "handler"));
+  }
+
+  @SuppressWarnings("AddressSelection") // the address of the node, also if the JVM prefers IPv6
+  private TestNode startStub(String name, String service, HttpHandler handler) {
+    StubServer stub = new StubServer(name, new InetSocketAddress(LOOPBACK, 0), handler);
+    TestNode node = null;
+    try {
+      node = launch(name, builder -> builder, stub);
+      node.paceline().register(service, stub.port());
+    } catch (RuntimeException e) {
+      stub.close();
+      if (node != null) {
+        node.crash();
+      }
+      throw e;
+    }
+    awaitConverged();
+    return node;
+  }
+
+  private String nextName(String service) {
+    List<String> taken = nodes.stream().map(TestNode::name).toList();
+    int number = 1;
+    while (taken.contains(service + "-" + number)) {
+      number++;
+    }
+    return service + "-" + number;
+  }
+
+  private TestNode launch(
+      String name, UnaryOperator<Paceline.Builder> settings, @Nullable StubServer stub) {
+    requireOpen();
+    if (nodes.stream().anyMatch(node -> node.name().equals(name) && node.isRunning())) {
+      throw new IllegalArgumentException("a running node is named " + name + " already");
+    }
+    Paceline.Builder builder =
+        Paceline.builder()
+            .name(name)
+            .datacenter(
+                nodes.isEmpty()
+                    ? Paceline.DEFAULT_DATACENTER
+                    : nodes.get(0).paceline().datacenter())
+            .shutdownHook(false)
+            .gossip(gossip -> confine(gossip, label).seeds(seeds()));
+    try {
+      TestNode node = add(settings.apply(builder).prepare(), stub);
+      node.paceline().start(); // after the routing is set, so that no stream bypasses it
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException("could not start " + name, e);
+    }
+  }
+
+  private TestNode add(Paceline paceline, @Nullable StubServer stub) {
+    TestNode node = new TestNode(paceline, stub, network);
+    nodes.stream().filter(old -> old.name().equals(node.name())).forEach(TestNode::crash);
+    nodes.removeIf(old -> old.name().equals(node.name()));
+    nodes.add(node);
+    return node;
+  }
+
+  /** All nodes, so that a node that starts during a fault finds the others afterwards. */
+  private List<String> seeds() {
+    return nodes.stream()
+        .filter(TestNode::isRunning)
+        .map(node -> LOOPBACK + ":" + node.address().port())
+        .toList();
+  }
+
+  /**
+   * The node that was passed to {@link #around}, such as that of a Spring application.
+   *
+   * @throws IllegalStateException if the cluster was created otherwise
+   */
+  public TestNode application() {
+    if (application == null) {
+      throw new IllegalStateException("this cluster was not created around an application");
+    }
+    return application;
+  }
+
+  // ---- faults ----
+
+  /**
+   * Cuts the gossip between these nodes and all others, in both directions; they still reach each
+   * other. Datagrams are lost, and connections hang without being closed, so a crash on the other
+   * side is not noticed sooner. Each call makes another side. It does not block.
+   *
+   * <p><b>Stub services keep answering</b>, because a call comes from the test and not from a node.
+   * Health checks, DNS and links to other datacenters are not cut either. Use {@link
+   * TestNode#pause} for a service that does not answer.
+   *
+   * @throws IllegalArgumentException if no node is given, or one is not of this cluster
+   * @throws IllegalStateException if the cluster is closed
+   */
+  public void partition(TestNode... side) {
+    requireOpen();
+    List<TestNode> named = List.of(side);
+    if (named.isEmpty() || !nodes.containsAll(named)) {
+      throw new IllegalArgumentException(
+          "the side of a partition (" + named + ") must be one or more of " + nodes);
+    }
+    network.separate(named.stream().map(TestNode::address).toList());
+  }
+
+  /**
+   * Ends all partitions and resumes all paused nodes. It does not block: the nodes find each other
+   * again by themselves. Crashed nodes stay down.
+   */
+  public void heal() {
+    network.heal();
+    nodes.forEach(TestNode::resume);
+  }
+
+  // ---- waiting ----
+
+  /** Like {@link #awaitConverged(Duration)}, for at most 30 seconds. */
+  public void awaitConverged() {
+    awaitConverged(PATIENCE);
+  }
+
+  /**
+   * Blocks until every node that runs and is not paused sees the cluster as it is:
+   *
+   * <ul>
+   *   <li>The nodes that it can reach are alive and not suspect. Its catalog has their instances,
+   *       with the health and the other fields that they have published, and is not loading.
+   *   <li>It has declared dead, or has seen leave, the nodes that are stopped, paused or cut off.
+   * </ul>
+   *
+   * <p>Lookups and choosers show that state afterwards; listeners may get it a little later. A node
+   * that has lost most of its peers keeps their instances as stale, as it does in production.
+   *
+   * @throws AssertionError if the time passes or the thread is interrupted first. The message has a
+   *     line for each difference
+   * @throws IllegalStateException if the cluster is closed
+   */
+  public void awaitConverged(Duration timeout) {
+    requireOpen();
+    await(timeout, () -> Convergence.differences(nodes, network));
+  }
+
+  private static void await(Duration timeout, Supplier<List<String>> differences) {
+    long startNanos = System.nanoTime();
+    for (List<String> left = differences.get(); !left.isEmpty(); left = differences.get()) {
+      String lines = ":\n  " + String.join("\n  ", left);
+      if (System.nanoTime() - startNanos >= TimeUnit.NANOSECONDS.convert(timeout)) {
+        throw new AssertionError(
+            "the cluster did not converge within " + timeout.toMillis() + " ms" + lines);
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("interrupted before the cluster converged" + lines, e);
+      }
+    }
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+  }
+
+  /**
+   * Stops all nodes and stubs without a leave, and blocks until their ports are free and their
+   * threads have ended. Idempotent.
+   *
+   * <p>The {@link #application} keeps running. This method then takes about a second, until that
+   * node has declared the others dead and has forgotten them.
+   *
+   * @throws AssertionError if it does not do so within 30 seconds
+   */
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    for (TestNode node : nodes) {
+      if (node.equals(application) && node.isRunning()) {
+        node.resume();
+      } else {
+        node.crash();
+      }
+    }
+    network.close();
+    if (application != null && application.isRunning()) {
+      forgetPeers(application);
+    }
+  }
+
+  private void forgetPeers(TestNode survivor) {
+    await(PATIENCE, () -> Convergence.differences(nodes, network));
+    peers(survivor).forEach(peer -> survivor.paceline().node().forceLeave(peer, true).join());
+    await(
+        PATIENCE,
+        () -> peers(survivor).stream().map(peer -> survivor + " still lists " + peer).toList());
+  }
+
+  private static List<String> peers(TestNode node) {
+    return node.paceline().node().members().stream()
+        .map(Member::name)
+        .filter(name -> !name.equals(node.name()))
+        .toList();
+  }
+}

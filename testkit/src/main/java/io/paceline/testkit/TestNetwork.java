@@ -1,0 +1,81 @@
+package io.paceline.testkit;
+
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.Routing;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The network between the nodes of a cluster (ADR 105). All share one IP address, so only the
+ * sender of a packet or the opener of a stream knows both ends. It drops its packets for another
+ * side, and opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
+ */
+final class TestNetwork implements AutoCloseable {
+  private static final int MAIN_SIDE = 0;
+
+  private record Direction(PeerAddress from, PeerAddress to) {}
+
+  private final Map<PeerAddress, Integer> sides = new HashMap<>();
+  private final Map<Direction, StreamRelay> relays = new HashMap<>();
+  private int lastSide = MAIN_SIDE;
+  private boolean closed;
+
+  /** The routing for a new node. After {@link #close}, it is direct. */
+  synchronized Routing attach(PeerAddress node) {
+    sides.remove(node); // a stopped node may have had the port
+    return new Routing() {
+      @Override
+      public boolean deliversPacket(PeerAddress peer) {
+        return connects(node, peer);
+      }
+
+      @Override
+      public PeerAddress streamAddress(PeerAddress peer) {
+        return relayAddress(new Direction(node, peer));
+      }
+    };
+  }
+
+  synchronized void separate(List<PeerAddress> side) {
+    int number = ++lastSide;
+    side.forEach(node -> sides.put(node, number));
+    notifyAll(); // nodes of different sides may be together now
+  }
+
+  synchronized void heal() {
+    sides.clear();
+    notifyAll();
+  }
+
+  synchronized boolean connects(PeerAddress a, PeerAddress b) {
+    return sides.getOrDefault(a, MAIN_SIDE).equals(sides.getOrDefault(b, MAIN_SIDE));
+  }
+
+  private synchronized void awaitConnected(Direction direction) throws InterruptedException {
+    while (!connects(direction.from(), direction.to())) {
+      wait();
+    }
+  }
+
+  private synchronized PeerAddress relayAddress(Direction direction) {
+    if (closed) {
+      return direction.to();
+    }
+    return relays
+        .computeIfAbsent(direction, it -> new StreamRelay(it.to(), () -> awaitConnected(it)))
+        .address();
+  }
+
+  @Override
+  public void close() {
+    List<StreamRelay> open;
+    synchronized (this) {
+      closed = true;
+      open = List.copyOf(relays.values());
+      relays.clear();
+      heal();
+    }
+    open.forEach(StreamRelay::close); // without the lock, which their threads need
+  }
+}

@@ -1,0 +1,149 @@
+package io.paceline.testkit;
+
+import io.paceline.Paceline;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.node.NodeCatalog;
+import io.paceline.gossip.transport.NettyDriver;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of a {@link TestCluster}, with its stub service if it has one. The faults treat both as
+ * one process. They do not affect servers that the test has started itself. For one thread at a
+ * time, like the cluster.
+ */
+public final class TestNode {
+  private final Paceline paceline;
+  private final NettyDriver driver;
+  private final PeerAddress address;
+  private final @Nullable StubServer stub;
+
+  /** While paused: ends the pause, with true if the node runs on and false if it crashes. */
+  private @Nullable CompletableFuture<Boolean> pause;
+
+  TestNode(Paceline paceline, @Nullable StubServer stub, TestNetwork network) {
+    this.paceline = paceline;
+    this.driver = driverOf(paceline);
+    this.address = PeerAddress.of(paceline.node().address());
+    this.stub = stub;
+    driver.route(network.attach(address));
+  }
+
+  static NettyDriver driverOf(Paceline paceline) {
+    return ((NodeCatalog) paceline.node().catalog()).driver();
+  }
+
+  /** The member's name. */
+  public String name() {
+    return paceline.name();
+  }
+
+  /** The node itself, to register and look up services. The cluster closes it. */
+  public Paceline paceline() {
+    return paceline;
+  }
+
+  /** Whether it has neither crashed nor left. A paused node is running. */
+  public boolean isRunning() {
+    return !driver.isClosed() && paceline.node().localMember().status() == MemberStatus.ALIVE;
+  }
+
+  /**
+   * Stops the node as {@code kill -9} would, also if it is paused. The connections of gossip and of
+   * the stub are closed, requests in progress get no response, and new connections are refused. It
+   * blocks until the ports are free, but not until peers have noticed. Idempotent.
+   */
+  public void crash() {
+    closeStub();
+    endPause(false);
+    paceline.shutdown();
+  }
+
+  /**
+   * Stops the node as SIGTERM would: it drains its services and leaves, and then the stub stops. It
+   * blocks as {@link Paceline#close} does, for about a second. A paused node is resumed first.
+   * Idempotent.
+   */
+  public void leave() {
+    resume();
+    paceline.close();
+    closeStub();
+  }
+
+  /**
+   * Freezes the node as SIGSTOP or a long garbage collection would. Its gossip threads stand still,
+   * with their timers, while the kernel keeps its connections and queues what arrives. The stub
+   * accepts requests, but begins to handle them only after {@link #resume}, so callers need a
+   * timeout. It blocks until the threads have stopped. Idempotent.
+   *
+   * <p>Lookups and DNS on a paused node answer from its last catalog. Its other operations, such as
+   * a registration or {@link Paceline#close}, wait until it resumes.
+   *
+   * @throws IllegalStateException if the node is not running
+   */
+  public void pause() {
+    if (!isRunning()) {
+      throw new IllegalStateException("could not pause " + name() + ": it is not running");
+    }
+    if (pause != null) {
+      return;
+    }
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    pause = end;
+    if (stub != null) {
+      stub.holdUntil(end);
+    }
+    CompletableFuture<Void> engineStopped = new CompletableFuture<>();
+    CompletableFuture<Void> streamsStopped = new CompletableFuture<>();
+    driver.execute(
+        () -> {
+          engineStopped.complete(null);
+          if (!end.join()) {
+            driver.stop("the node has crashed"); // before it answers what is queued
+          }
+        });
+    driver
+        .shared()
+        .loops()
+        .streams()
+        .execute(
+            () -> {
+              streamsStopped.complete(null);
+              end.join();
+            });
+    CompletableFuture.allOf(engineStopped, streamsStopped).join();
+  }
+
+  /** Ends a pause, if there is one. The stub answers the requests that wait. It does not block. */
+  public void resume() {
+    endPause(true);
+  }
+
+  private void endPause(boolean runsOn) {
+    if (pause != null) {
+      pause.complete(runsOn);
+      pause = null;
+    }
+  }
+
+  private void closeStub() {
+    if (stub != null) {
+      stub.close();
+    }
+  }
+
+  boolean isPaused() {
+    return pause != null;
+  }
+
+  PeerAddress address() {
+    return address;
+  }
+
+  /** The member's name. */
+  @Override
+  public String toString() {
+    return name();
+  }
+}
