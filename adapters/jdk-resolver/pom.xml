@@ -36,6 +36,11 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>

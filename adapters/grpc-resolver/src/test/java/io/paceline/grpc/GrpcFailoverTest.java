@@ -12,9 +12,10 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.Paceline;
+import io.paceline.testkit.TestCluster;
+import io.paceline.testkit.TestClusterExtension;
+import io.paceline.testkit.TestNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,31 +26,34 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Real gRPC servers, each with a node of its own, and a channel that finds them. */
 @Timeout(180)
+@ExtendWith(TestClusterExtension.class)
 class GrpcFailoverTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int CALLS = 20;
 
   private final List<Runnable> closers = new ArrayList<>();
-  private GossipNode client;
+  private TestCluster cluster;
+  private Paceline client;
   private ManagedChannel channel;
 
-  private record Peer(GossipNode node, Server server) {
+  private record Peer(TestNode node, Server server) {
     /** Like kill -9: neither the node nor the server shuts down gracefully. */
     void kill() {
-      node.shutdown();
+      node.crash();
       server.shutdownNow();
     }
   }
 
   @BeforeEach
-  void start() throws IOException {
-    client = node("client");
+  void start(TestCluster cluster) {
+    this.cluster = cluster;
+    client = cluster.start("client").paceline();
     NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(
-        new PacelineNameResolverProvider(client.catalog(), client.catalog()::chooser));
+    registry.register(new PacelineNameResolverProvider(client.catalog(), client::chooser));
     channel =
         Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create(), registry)
             .build();
@@ -61,16 +65,6 @@ class GrpcFailoverTest {
     closers.forEach(Runnable::run);
   }
 
-  private GossipNode node(String name) throws IOException {
-    GossipConfig.Builder config = GossipConfig.local(name).bind("127.0.0.1", 0);
-    if (client != null) {
-      config.seeds("127.0.0.1:" + client.address().getPort());
-    }
-    GossipNode node = GossipNode.start(config.build());
-    closers.add(node::shutdown);
-    return node;
-  }
-
   private Peer peer(String name) throws IOException {
     Server server =
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
@@ -78,15 +72,9 @@ class GrpcFailoverTest {
             .build()
             .start();
     closers.add(server::shutdownNow);
-    GossipNode node = node(name);
-    register(node, server);
+    TestNode node = cluster.start(name);
+    node.paceline().register("orders", server.getPort());
     return new Peer(node, server);
-  }
-
-  private static void register(GossipNode node, Server server) {
-    node.catalog()
-        .register(ServiceInstance.builder("orders").port(server.getPort()).build())
-        .join();
   }
 
   private Set<String> answers() {
@@ -112,9 +100,8 @@ class GrpcFailoverTest {
 
     a.kill();
     awaitAnswers("b");
-    await("a is forgotten")
-        .atMost(PATIENCE)
-        .until(() -> client.catalog().lookup("orders").entries().size() == 1);
+    cluster.awaitConverged();
+    assertThat(client.catalog().lookup("orders").entries()).hasSize(1);
     assertThat(answers()).containsExactly("b");
 
     peer("c");
@@ -136,10 +123,9 @@ class GrpcFailoverTest {
   void a_service_that_vanishes_from_the_catalog_is_called_as_long_as_it_answers() throws Exception {
     Peer a = peer("a");
     awaitAnswers("a");
-    a.node().catalog().deregister("orders").join(); // the server lives on
-    await("a is forgotten")
-        .atMost(PATIENCE)
-        .until(() -> client.catalog().lookup("orders").isEmpty());
+    a.node().paceline().registry().deregister("orders").join(); // the server lives on
+    cluster.awaitConverged();
+    assertThat(client.catalog().lookup("orders").entries()).isEmpty();
     assertThat(answers()).containsExactly("a");
   }
 }

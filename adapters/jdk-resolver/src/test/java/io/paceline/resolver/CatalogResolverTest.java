@@ -5,17 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.testing.Interop;
-import java.io.IOException;
+import io.paceline.testkit.TestCluster;
+import io.paceline.testkit.TestClusterExtension;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,10 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The JVM's own lookups, answered by two real nodes on loopback. */
 @Timeout(120)
 @SuppressWarnings("AddressSelection") // that is what is tested
+@ExtendWith(TestClusterExtension.class)
 class CatalogResolverTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -41,18 +42,9 @@ class CatalogResolverTest {
   }
 
   @BeforeEach
-  void start() throws IOException {
-    owner = GossipNode.start(GossipConfig.local("owner").bind("127.0.0.1", 0).build());
-    String seed = "127.0.0.1:" + owner.address().getPort();
-    reader =
-        GossipNode.start(GossipConfig.local("reader").bind("127.0.0.1", 0).seeds(seed).build());
-    assertThat(reader.catalog().ready()).succeedsWithin(PATIENCE);
-  }
-
-  @AfterEach
-  void close() {
-    owner.shutdown();
-    reader.shutdown();
+  void start(TestCluster cluster) {
+    owner = cluster.start("owner").paceline().node();
+    reader = cluster.start("reader").paceline().node();
   }
 
   private void register(String id, String address, String... tags) {

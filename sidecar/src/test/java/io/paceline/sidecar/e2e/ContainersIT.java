@@ -1,12 +1,15 @@
 package io.paceline.sidecar.e2e;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.DockerEngine;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testkit.PacelineContainer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,12 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /** The Dockerfile that is shipped, built and run. */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
@@ -43,16 +52,18 @@ class ContainersIT {
             .withFileFromPath("sidecar/target/paceline.jar", PacelineJar.path())
             .get();
     try (Network network = Network.newNetwork();
-        GenericContainer<?> a = sidecar(image, network, "a");
-        GenericContainer<?> b = sidecar(image, network, "b");
-        GenericContainer<?> c = sidecar(image, network, "c");
+        PacelineContainer a = sidecar(image, network, "a");
+        PacelineContainer b = sidecar(image, network, "b");
+        PacelineContainer c = sidecar(image, network, "c");
         GenericContainer<?> serf = serf(network)) {
-      // When b starts, its seed's name does not resolve yet.
+      // When b starts, its seed's name does not resolve yet, so it cannot be ready.
+      b.waitingFor(Wait.forLogMessage(".* is up: .*", 1));
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
       tool(b, "register", "--name", "web", "--port", "8001");
       tool(c, "register", "--name", "web", "--port", "8002");
       await().atMost(PATIENCE).until(() -> ports(a), List.of("8001", "8002")::equals);
+      assertAnswersAtMappedPorts(a);
       await().atMost(PATIENCE).until(() -> members(serf, "alive"), alive -> alive == 4);
 
       b.getDockerClient().killContainerCmd(b.getContainerId()).exec();
@@ -80,21 +91,26 @@ class ContainersIT {
     assertThat(result.out()).as(result.err()).contains("sha256:");
   }
 
-  private static GenericContainer<?> sidecar(String image, Network network, String name) {
-    return new GenericContainer<>(image)
+  private static PacelineContainer sidecar(String image, Network network, String name) {
+    return new PacelineContainer(image)
         .withNetwork(network)
         .withNetworkAliases(name)
         .withCreateContainerCmdModifier(
             create -> create.getHostConfig().withMemory(MEMORY_BYTES).withReadonlyRootfs(true))
-        .withCommand(
-            "agent",
-            "--node=" + name,
-            "--bind=0.0.0.0:7946",
-            "--allow-unencrypted",
-            "--dns=0.0.0.0:8600",
-            "--join=a",
-            "--profile=local")
-        .waitingFor(Wait.forLogMessage(".* is up: .*", 1));
+        .withEnv("PACELINE_NODE", name)
+        .withSeeds("a");
+  }
+
+  private static void assertAnswersAtMappedPorts(PacelineContainer agent) throws IOException {
+    try (InputStream body =
+        agent.httpUri().resolve("/v1/catalog/service/web").toURL().openStream()) {
+      assertThat(new String(body.readAllBytes(), UTF_8)).contains("8001", "8002");
+    }
+    SimpleResolver resolver = new SimpleResolver(agent.dnsAddress());
+    resolver.setTCP(true);
+    Name name = Name.fromString("web.service.consul.");
+    Message query = Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SRV, DClass.IN));
+    assertThat(resolver.send(query).getSection(Section.ANSWER)).hasSize(2);
   }
 
   private static GenericContainer<?> serf(Network network) {
