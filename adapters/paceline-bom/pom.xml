@@ -50,11 +50,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>kubernetes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>probes</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -86,6 +81,11 @@
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>paceline</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
