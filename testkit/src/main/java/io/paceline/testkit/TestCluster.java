@@ -46,11 +46,11 @@ public final class TestCluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 5;
 
-  /** A node on a busy host has 600 ms to refute a suspicion. */
+  /** A node on a busy host has 800 ms to refute a suspicion. */
   private static final GossipTuning FAST =
       GossipTuning.local()
           .probe(Duration.ofMillis(200), Duration.ofMillis(100))
-          .healthMultiplierMax(2)
+          .suspicionMultiplier(4)
           .suspicionTimeoutMaxMultiplier(2)
           .gossipInterval(Duration.ofMillis(20))
           .retransmitMultiplier(4)

@@ -29,7 +29,7 @@ import org.springframework.test.context.TestPropertySource;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ApplicationClusterExtension.class)
-@Import(IsolatingCustomizer.class)
+@Import(IsolationRegistrar.class)
 @TestPropertySource(properties = "paceline.seeds=") // without it, a test runs no customizer
 @ResourceLock("io.paceline.testkit.spring.WithTestCluster")
 public @interface WithTestCluster {}
