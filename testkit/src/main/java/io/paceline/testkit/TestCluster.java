@@ -111,7 +111,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static GossipConfig.Builder confine(GossipConfig.Builder gossip, String label) {
-    return gossip.bind(LOOPBACK, 0).seeds(List.of()).keys(List.of()).label(label).tuning(FAST);
+    return gossip
+        .bind(LOOPBACK, 0)
+        .seeds(List.of())
+        .seedProviders(List.of())
+        .keys(List.of())
+        .label(label)
+        .tuning(FAST);
   }
 
   // ---- nodes ----
