@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,12 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Draining with acknowledgements, over real sockets. */
 final class NodeDrainTest {
@@ -56,19 +56,30 @@ final class NodeDrainTest {
         .anyMatch(entry -> entry.instance().drainingUntil().isPresent());
   }
 
-  @Test
-  void a_drain_completes_when_the_listeners_of_peers_have_it() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_drain_waits_for_the_listeners_of_peers_and_of_the_owner(boolean atOwner)
+      throws IOException {
     GossipNode owner = start(config("owner"));
     GossipNode peer = peerOf(owner);
-    owner.catalog().acknowledged().join(); // the first one loads classes, which takes as long
-    AtomicBoolean known = new AtomicBoolean();
-    Executor slow = CompletableFuture.delayedExecutor(150, TimeUnit.MILLISECONDS);
-    peer.catalog().watchAll(snapshot -> known.set(drains(snapshot)), slow);
+    CompletableFuture<Void> awaited = new CompletableFuture<>();
+    CompletableFuture<Void> delivered = new CompletableFuture<>();
+    // Unlike a plain listener, a relay can tell that it is waited for.
+    CatalogRelay relay =
+        new CatalogRelay(
+            () -> {},
+            () -> {
+              awaited.complete(null);
+              return delivered;
+            });
+    (atOwner ? owner : peer).catalog().watchAll(relay);
 
-    Acknowledgements outcome = owner.catalog().drain("web", MINUTE).join();
+    CompletableFuture<Acknowledgements> drain = owner.catalog().drain("web", MINUTE);
+    CompletableFuture.anyOf(awaited, drain).join();
+    assertThat(drain).isNotDone();
 
-    assertThat(known).isTrue();
-    assertThat(outcome).isEqualTo(Acknowledgements.of(1, List.of()));
+    delivered.complete(null);
+    assertThat(drain.join()).isEqualTo(Acknowledgements.of(1, List.of()));
   }
 
   @Test
