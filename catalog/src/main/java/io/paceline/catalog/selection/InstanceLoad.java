@@ -117,6 +117,11 @@ final class InstanceLoad {
     return ejectionNanos == 0 ? 0 : Math.max(0, ejectionNanos - (nowNanos - ejectedAtNanos));
   }
 
+  /** Ends an ejection early. The next one is as long as it would have been. */
+  synchronized void readmit(long nowNanos) {
+    ejectedAtNanos = nowNanos - ejectionNanos;
+  }
+
   /** An ejected instance is called, and can succeed, while all instances are ejected. */
   private Change onSuccess(long nowNanos) {
     boolean wasEjected = ejectionLeftNanos(nowNanos) > 0;

@@ -77,13 +77,15 @@ public final class Selector {
   private Selection select(List<ServiceEntry> all, Predicate<ServiceEntry> isEjected) {
     List<ServiceEntry> healthy = healthy(all);
     List<ServiceEntry> fit = eligible(healthy.stream().filter(isEjected.negate()).toList());
-    if (fit.isEmpty()) {
+    boolean areAllEjected = fit.isEmpty();
+    if (areAllEjected) {
       fit = eligible(healthy);
     }
     if (fit.isEmpty()) {
       return Selection.EMPTY;
     }
-    Predicate<ServiceEntry> isNear = nearness(all, fit);
+    // The near instances may be the dead ones, and no further ejection could move the calls.
+    Predicate<ServiceEntry> isNear = areAllEjected ? entry -> true : nearness(all, fit);
     double nearShare = nearShare(all, fit, isNear);
     List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, isNear, true)) : List.of();
     List<ServiceEntry> far = nearShare < 1 ? subset(tier(fit, isNear, false)) : List.of();

@@ -44,8 +44,9 @@ import org.slf4j.LoggerFactory;
  * <p>An instance that fails a {@linkplain Chosen#begin reported call} is ejected, for this chooser
  * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it keeps failing,
  * or as soon as the catalog shows that it was replaced or has recovered. While all eligible
- * instances are ejected, all are used. A call without a response also {@linkplain
- * ServiceCatalog#requestProbe asks gossip to probe} the instance's member.
+ * instances are ejected, all are used, and the first success returns them all. A call without a
+ * response also {@linkplain ServiceCatalog#requestProbe asks gossip to probe} the instance's
+ * member.
  *
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
  *
@@ -233,6 +234,18 @@ public final class ServiceChooser {
     return state().selection;
   }
 
+  /**
+   * Whether an instance of an earlier selection is unchanged, and neither draining nor ejected. It
+   * may have left the selection all the same, in favour of a nearer one or of another subset.
+   */
+  public boolean isStillEligible(ServiceEntry entry) {
+    State now = state();
+    return now.view.entries().contains(entry)
+        && entry.instance().drainingUntil().isEmpty()
+        && now.observed.loads.containsKey(Identity.of(entry))
+        && !now.observed.isEjected(entry);
+  }
+
   /** How long the oldest last-known-good instance has been retained; zero if there is none. */
   public Duration lastKnownGoodAge() {
     state();
@@ -256,6 +269,10 @@ public final class ServiceChooser {
   void onEnd(Chosen chosen, long attempt, CallOutcome outcome) {
     long now = settings.nanoTime.getAsLong();
     InstanceLoad.Change change = chosen.load().end(attempt, outcome, now);
+    if (change == InstanceLoad.Change.RETURNED) {
+      // All were ejected, so the fault was probably a shared one. This one must not get all calls.
+      requireNonNull(state).chosen.forEach(inUse -> inUse.load().readmit(now));
+    }
     if (change != InstanceLoad.Change.NONE) {
       ejectionChanges.incrementAndGet();
     }

@@ -172,13 +172,37 @@ class ServiceChooserTest {
   }
 
   @Test
-  void while_all_instances_are_ejected_all_are_used_and_one_that_responds_returns() {
+  void while_all_instances_are_ejected_all_are_used_and_one_success_returns_all() {
     ServiceChooser chooser = chooserOf("a", "b");
     call(chooser, "a", CONNECT_FAILURE);
     call(chooser, "b", CONNECT_FAILURE);
     assertThat(nodes(chooser.selection())).containsExactly("a", "b");
     call(chooser, "a", SUCCESS);
-    assertThat(nodes(chooser.selection())).containsExactly("a");
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+
+    call(chooser, "b", CONNECT_FAILURE);
+    assertReturnsAfter(chooser, 10);
+  }
+
+  @Test
+  void while_all_instances_are_ejected_those_of_other_zones_are_used_too() {
+    catalog.put(Instances.inZone("here", "a"));
+    catalog.put(Instances.inZone("there", "b"));
+    SelectionPolicy near = SelectionPolicy.builder().locality(Locality.SAME_ZONE).build();
+    ServiceChooser chooser = chooser().zone("here").policy(near).build();
+    call(chooser, "a", CONNECT_FAILURE).retry().orElseThrow().end(NO_RESPONSE);
+
+    assertThat(call(chooser, "a", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
+        .contains("b");
+  }
+
+  @Test
+  void an_instance_is_still_eligible_until_it_is_ejected_or_changes() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    List<ServiceEntry> before = chooser.selection().entries();
+    call(chooser, "a", NO_RESPONSE);
+    catalog.deregister("b");
+    assertThat(before).map(chooser::isStillEligible).containsExactly(false, false, true);
   }
 
   @Test
