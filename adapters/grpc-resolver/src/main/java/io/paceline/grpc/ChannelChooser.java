@@ -40,6 +40,14 @@ final class ChannelChooser {
     }
   }
 
+  boolean isStillEligible(ServiceEntry entry) {
+    try {
+      return chooser.isStillEligible(entry);
+    } catch (IllegalStateException closed) {
+      return false;
+    }
+  }
+
   @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
   void end(CallAttempt attempt, CallOutcome outcome) {
     Selection before = selection();

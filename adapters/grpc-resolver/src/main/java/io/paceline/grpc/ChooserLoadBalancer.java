@@ -12,6 +12,7 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Selection;
@@ -20,6 +21,8 @@ import io.paceline.grpc.ChooserPicker.InstanceKey;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +36,15 @@ final class ChooserLoadBalancer extends LoadBalancer {
    *
    * An ejected instance leaves the resolver's addresses, and gets a new subchannel when it returns.
    * That is ready only after the HTTP/2 handshake, so an instance that is still frozen gets no call.
+   * Meanwhile the instances that it displaces, such as those of another zone, keep the calls.
    */
+
+  /**
+   * How long the selected instances may all be connecting before they are ejected. gRPC itself
+   * waits for a handshake indefinitely. This is the failover timer of gRFC A56, but shorter than
+   * the usual deadline of a call.
+   */
+  private static final long FAILOVER_MILLIS = 1_000;
 
   /** The chooser, and the selection that the addresses were made from. */
   record Source(ServiceChooser chooser, Selection selection) {}
@@ -72,12 +83,23 @@ final class ChooserLoadBalancer extends LoadBalancer {
     final Subchannel subchannel;
     ServiceEntry entry;
 
+    /** False once it has left the resolver's addresses. */
+    boolean isSelected = true;
+
     /** A failure stays until the subchannel is ready, as in gRPC's own policies (gRFC A62). */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
 
     Endpoint(Subchannel subchannel, ServiceEntry entry) {
       this.subchannel = subchannel;
       this.entry = entry;
+    }
+
+    boolean isReady() {
+      return state.getState() == READY;
+    }
+
+    boolean isConnecting() {
+      return !isReady() && !isFailing();
     }
 
     boolean isFailing() {
@@ -89,6 +111,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   private final Map<InstanceKey, Endpoint> endpoints = new LinkedHashMap<>();
   private @Nullable ChannelChooser chooser;
   private Selection resolved = Selection.EMPTY;
+  private @Nullable ScheduledHandle failover;
 
   /** Why the resolver has no addresses; OK while it has some. */
   private Status resolution = Status.OK;
@@ -109,24 +132,24 @@ final class ChooserLoadBalancer extends LoadBalancer {
     chooser = new ChannelChooser(given.chooser, helper);
     resolved = given.selection;
     resolution = Status.OK;
-    Map<InstanceKey, Endpoint> before = new HashMap<>(endpoints);
-    endpoints.clear();
+    endpoints.values().forEach(endpoint -> endpoint.isSelected = false);
     for (EquivalentAddressGroup group : result.getAddresses()) {
       ServiceEntry entry = requireNonNull(group.getAttributes().get(ENTRY));
       InstanceKey key = InstanceKey.of(entry);
-      Endpoint known = before.get(key);
+      Endpoint known = endpoints.get(key);
       if (known != null && isReusable(known, group, entry)) {
-        before.remove(key);
         known.entry = entry;
-        endpoints.put(key, known);
+        known.isSelected = true;
       } else {
+        if (known != null) {
+          known.subchannel.shutdown();
+        }
         endpoints.put(key, connect(group, entry));
       }
     }
     // An ejection may have ended although its instance still accepts no connection.
     endpoints.values().stream().filter(Endpoint::isFailing).forEach(this::reportFailure);
     publish();
-    before.values().forEach(endpoint -> endpoint.subchannel.shutdown());
     return Status.OK;
   }
 
@@ -139,8 +162,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
 
   @Override
   public void shutdown() {
-    endpoints.values().forEach(endpoint -> endpoint.subchannel.shutdown());
-    endpoints.clear();
+    drop(endpoint -> true);
+    setFailoverTimer(false);
   }
 
   /** A failing instance that has changed may have restarted, so it does not wait for a back-off. */
@@ -183,14 +206,17 @@ final class ChooserLoadBalancer extends LoadBalancer {
   }
 
   private void publish() {
-    if (!resolution.isOk()) {
-      dropUnconnected();
+    boolean isServed = endpoints.values().stream().anyMatch(it -> it.isSelected && it.isReady());
+    if (resolution.isOk()) {
+      drop(endpoint -> !endpoint.isSelected && (isServed || !canStandIn(endpoint)));
+    } else {
+      drop(endpoint -> !endpoint.isReady());
     }
     Map<InstanceKey, Subchannel> ready = new HashMap<>();
     Status failure = resolution;
     boolean isConnecting = false;
     for (Endpoint endpoint : endpoints.values()) {
-      if (endpoint.state.getState() == READY) {
+      if (endpoint.isReady()) {
         ready.put(InstanceKey.of(endpoint.entry), endpoint.subchannel);
       } else if (endpoint.isFailing()) {
         failure = endpoint.state.getStatus();
@@ -198,6 +224,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
         isConnecting = true;
       }
     }
+    setFailoverTimer(isConnecting && !isServed);
     if (!ready.isEmpty()) {
       helper.updateBalancingState(READY, new ChooserPicker(requireNonNull(chooser), ready));
     } else if (isConnecting || isAboutToChange()) {
@@ -208,10 +235,37 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  private void dropUnconnected() {
+  private boolean canStandIn(Endpoint endpoint) {
+    return endpoint.isReady() && requireNonNull(chooser).isStillEligible(endpoint.entry);
+  }
+
+  private void setFailoverTimer(boolean shouldRun) {
+    if (shouldRun && failover == null) {
+      failover =
+          helper
+              .getSynchronizationContext()
+              .schedule(
+                  this::onFailoverTimer,
+                  FAILOVER_MILLIS,
+                  TimeUnit.MILLISECONDS,
+                  helper.getScheduledExecutorService());
+    } else if (!shouldRun && failover != null) {
+      failover.cancel();
+      failover = null;
+    }
+  }
+
+  /** If there are no other instances, these stay selected, and their handshakes go on. */
+  private void onFailoverTimer() {
+    failover = null;
+    endpoints.values().stream().filter(Endpoint::isConnecting).forEach(this::reportFailure);
+    publish();
+  }
+
+  private void drop(Predicate<Endpoint> isUnwanted) {
     for (var all = endpoints.values().iterator(); all.hasNext(); ) {
       Endpoint endpoint = all.next();
-      if (endpoint.state.getState() != READY) {
+      if (isUnwanted.test(endpoint)) {
         endpoint.subchannel.shutdown();
         all.remove();
       }

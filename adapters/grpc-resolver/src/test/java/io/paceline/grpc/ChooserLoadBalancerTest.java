@@ -26,6 +26,7 @@ import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.RecordingCatalog;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -148,11 +150,38 @@ class ChooserLoadBalancerTest {
     chooser.zone("a").policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build());
     channel = open(builder());
     Backend near = instance("a");
+    awaitAnswers("a"); // a slow first handshake must not move the calls
     instance("b");
     assertThat(answers()).containsExactly("a");
     near.server.shutdownNow().awaitTermination();
     until(() -> catalog.probed().contains("a"));
     assertThat(answers()).containsExactly("b");
+  }
+
+  @Test
+  void calls_leave_the_zone_of_an_instance_without_a_handshake_and_do_not_wait_for_its_return()
+      throws Exception {
+    chooser.zone("a").policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build());
+    channel = open(builder());
+    try (ServerSocket frozen = new ServerSocket(0)) {
+      frozen.setSoTimeout((int) PATIENCE.toMillis());
+      register("a", frozen.getLocalPort());
+      instance("b");
+      assertThat(answers()).containsExactly("b");
+      assertThat(catalog.probed()).contains("a");
+
+      AtomicBoolean hasWaited = new AtomicBoolean();
+      channel.notifyWhenStateChanged(ConnectivityState.READY, () -> hasWaited.set(true));
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+      register("c", frozen.getLocalPort()); // instead of the resolver's timer
+      Socket first = frozen.accept();
+      Socket afterItsReturn = frozen.accept();
+      try (first;
+          afterItsReturn) {
+        assertThat(answers()).containsExactly("b");
+        assertThat(hasWaited).isFalse();
+      }
+    }
   }
 
   @Test
