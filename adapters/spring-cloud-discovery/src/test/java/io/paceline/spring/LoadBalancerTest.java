@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import com.sun.net.httpserver.HttpServer;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.RandomLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
@@ -47,6 +50,7 @@ import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequest
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -133,6 +137,9 @@ class LoadBalancerTest {
   interface EchoApi {
     @PostMapping("/")
     String post(@RequestBody String body);
+
+    @PostMapping("/")
+    String post();
   }
 
   enum SpringClient {
@@ -153,17 +160,20 @@ class LoadBalancerTest {
         case REST_TEMPLATE ->
             caller.getBean(RestTemplate.class).postForObject(url, body, String.class);
         case WEB_CLIENT ->
-            caller
-                .getBean("balancedWebClient", WebClient.Builder.class)
-                .build()
-                .post()
-                .uri(url)
-                .bodyValue(body)
-                .retrieve()
-                .bodyToMono(String.class)
-                .block();
+            webClient().post().uri(url).bodyValue(body).retrieve().bodyToMono(String.class).block();
         case FEIGN ->
             new FeignClientBuilder(caller).forType(EchoApi.class, service).build().post(body);
+      };
+    }
+
+    @Nullable String postNothing(String service) {
+      String url = "http://" + service + "/";
+      return switch (this) {
+        case REST_CLIENT -> restClient().build().post().uri(url).retrieve().body(String.class);
+        case REST_TEMPLATE ->
+            caller.getBean(RestTemplate.class).postForObject(url, null, String.class);
+        case WEB_CLIENT -> webClient().post().uri(url).retrieve().bodyToMono(String.class).block();
+        case FEIGN -> new FeignClientBuilder(caller).forType(EchoApi.class, service).build().post();
       };
     }
   }
@@ -254,6 +264,25 @@ class LoadBalancerTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void a_post_without_a_body_is_not_repeated_if_its_instance_is_killed(SpringClient client)
+      throws Exception {
+    String service = client.service("killed");
+    try (ServerSocket listener = new ServerSocket(0, 1, LOOPBACK)) {
+      registerAndAddEchoOnceChosen(service, listener.getLocalPort());
+      FutureTask<?> call = new FutureTask<>(() -> client.postNothing(service));
+      new Thread(call).start();
+      try (Socket connection = listener.accept();
+          listener) { // closed first, so that no second connection is accepted
+        assertThat(connection.getInputStream().read(new byte[4096])).isPositive();
+      }
+
+      assertThatException().isThrownBy(call::get);
+      assertThat(attempts).containsExactly(listener.getLocalPort());
+    }
+  }
+
   @Test
   void a_call_that_times_out_is_not_retried_but_its_instance_is_ejected() throws IOException {
     SimpleClientHttpRequestFactory impatient = new SimpleClientHttpRequestFactory();
@@ -303,6 +332,23 @@ class LoadBalancerTest {
     assertThat(chosenPorts("restarted")).contains(8082);
   }
 
+  @Test
+  void a_refresh_and_the_close_of_a_child_context_do_not_affect_the_node() {
+    register("refreshed", echoPort());
+    Paceline before = paceline();
+    try (GenericApplicationContext child = new GenericApplicationContext(caller)) {
+      child.refresh();
+    }
+    caller.getBean(ContextRefresher.class).refresh();
+    assertThat(paceline()).isSameAs(before);
+    assertThat(SpringClient.REST_CLIENT.post("refreshed", "after")).isEqualTo("after");
+
+    caller.stop();
+    boolean isRunning = caller.getBean(PacelineLifecycle.class).isRunning();
+    caller.start();
+    assertThat(isRunning).as("while the context is stopped").isFalse();
+  }
+
   private static <T> T record(T request, ServiceInstance instance) {
     attempts.add(instance.getPort());
     beforeSending.accept(instance.getPort());
@@ -333,6 +379,10 @@ class LoadBalancerTest {
 
   private static RestClient.Builder restClient() {
     return caller.getBean("balancedRestClient", RestClient.Builder.class);
+  }
+
+  private static WebClient webClient() {
+    return caller.getBean("balancedWebClient", WebClient.Builder.class).build();
   }
 
   private static int echoPort() {
