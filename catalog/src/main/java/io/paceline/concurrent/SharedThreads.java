@@ -112,7 +112,7 @@ public final class SharedThreads {
   }
 
   private static ScheduledThreadPoolExecutor timer() {
-    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, THREADS);
+    ScheduledThreadPoolExecutor timer = new LoggingScheduler(THREADS);
     timer.setKeepAliveTime(UNLEASED_IDLE_MILLIS, TimeUnit.MILLISECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setRemoveOnCancelPolicy(true);

@@ -660,7 +660,8 @@ class LocalRegistryTest {
     changeNode(draft -> draft.beginMaintenance("web", "upgrade"));
     changeNode(draft -> draft.beginMaintenance(RegisteredService.NODE, "disk"));
     changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("n")));
-    done(registry.drain("web", TTL));
+    Instant until = Instant.ofEpochMilli(wallMillis).plus(TTL);
+    done(registry.update("web", old -> old.toBuilder().drainingUntil(until).build()));
     ServiceInstance before = shown("web");
     restart();
     assertThat(shown("web")).isEqualTo(before);
