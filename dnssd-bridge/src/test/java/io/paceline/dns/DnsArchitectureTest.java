@@ -15,7 +15,7 @@ final class DnsArchitectureTest {
   static final ArchRule onlyBrowsingUsesJmdns =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter|DnsLibraries)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.jmdns..");

@@ -58,6 +58,8 @@ final class GossipArchitectureTest {
           .that()
           .resideOutsideOfPackages(
               "io.paceline.gossip.transport", "io.paceline.gossip.wan.transport")
+          .and()
+          .doNotBelongToAnyOf(GossipLibraries.class)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");
