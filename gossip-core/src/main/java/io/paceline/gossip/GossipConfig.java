@@ -200,11 +200,11 @@ public abstract class GossipConfig {
     return tuning().reconnectTimeout().map(dialing::withRetention).orElse(dialing);
   }
 
-  final EngineConfig engine(PeerAddress address, boolean hasKeys, int wanPort) {
-    return EngineConfig.of(name(), address, announced(tags(), wanPort), tuning().swim())
-        .withSerf(serf())
-        .withJoinPolicy(joinPolicy())
-        .withAuthenticated(hasKeys && verifyIncoming());
+  final EngineConfig.Builder engine(PeerAddress address, boolean hasKeys, int wanPort) {
+    return EngineConfig.builder(name(), address, announced(tags(), wanPort), tuning().swim())
+        .serf(serf())
+        .joinPolicy(joinPolicy())
+        .authenticated(hasKeys && verifyIncoming());
   }
 
   final NettyDriver.Settings driver(Optional<Keyring> keyring) {

@@ -147,9 +147,8 @@ public final class GossipNode implements AutoCloseable {
   }
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
-    EngineConfig configured = config.engine(address, stored.isPresent(), wan.port());
     EngineConfig engineConfig =
-        configured.withLastEpoch(store.lastEpoch()).withStartTime(Instant.now());
+        config.engine(address, stored.isPresent(), wan.port()).lastEpoch(store.lastEpoch()).startTime(Instant.now()).build();
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));

@@ -29,7 +29,7 @@ final class GossipTuningTest {
             .build();
     GossipConfig config = GossipConfig.lan("a").tuning(tuning.toBuilder().build()).build();
 
-    assertThat(config.engine(PeerAddress.of(config.bind()), false, 0).swim())
+    assertThat(config.engine(PeerAddress.of(config.bind()), false, 0).build().swim())
         .isEqualTo(
             SwimConfig.lan()
                 .withProbe(new SwimConfig.Probe(ofSeconds(10), ofSeconds(9), 11, false, 12))

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.ReplicationConfig;
@@ -7,146 +8,89 @@ import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
 import java.time.Instant;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
-/**
- * The configuration of an engine.
- *
- * @param name the local member's name
- * @param address the advertised address
- * @param tags the local member's tags; the catalog's own tag is added
- * @param swim the timing of failure detection and gossip
- * @param serf how the Serf layer behaves
- * @param catalog how the service catalog behaves
- * @param joinPolicy decides which processes may join
- * @param authenticated whether the driver delivers only messages encrypted with a key of the
- *     cluster
- * @param lastEpoch the catalog epoch of this node's previous run, 0 if unknown
- * @param startTime the wall clock at the start; it only limits forged Lamport times
- * @param preloaded members known to the whole cluster from the start; null except in simulations
- *     that begin with a large cluster
- */
-public record EngineConfig(
-    String name,
-    PeerAddress address,
-    Map<String, String> tags,
-    SwimConfig swim,
-    SerfConfig serf,
-    ReplicationConfig catalog,
-    JoinPolicy joinPolicy,
-    boolean authenticated,
-    long lastEpoch,
-    Instant startTime,
-    @Nullable PreloadedMembers preloaded) {
+/** The configuration of an engine. Immutable. */
+@AutoValue
+public abstract class EngineConfig {
+  EngineConfig() {}
 
-  public EngineConfig {
-    tags = OrderedMap.copyOf(tags);
-  }
-
-  /** The defaults for the given timing, for a node without stored state. */
-  public static EngineConfig of(
+  /** A builder with the defaults for the given timing, for a node without stored state. */
+  public static Builder builder(
       String name, PeerAddress address, Map<String, String> tags, SwimConfig swim) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        SerfConfig.of(swim),
-        ReplicationConfig.DEFAULT,
-        JoinPolicy.ALL,
-        false,
-        0,
-        Instant.EPOCH,
-        null);
+    return new AutoValue_EngineConfig.Builder()
+        .name(name)
+        .address(address)
+        .tags(OrderedMap.copyOf(tags))
+        .swim(swim)
+        .serf(SerfConfig.of(swim))
+        .catalog(ReplicationConfig.DEFAULT)
+        .joinPolicy(JoinPolicy.ALL)
+        .authenticated(false)
+        .lastEpoch(0)
+        .startTime(Instant.EPOCH);
   }
 
-  public EngineConfig withSerf(SerfConfig value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        value,
-        catalog,
-        joinPolicy,
-        authenticated,
-        lastEpoch,
-        startTime,
-        preloaded);
-  }
+  /** The local member's name. */
+  public abstract String name();
 
-  public EngineConfig withLastEpoch(long value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        serf,
-        catalog,
-        joinPolicy,
-        authenticated,
-        value,
-        startTime,
-        preloaded);
-  }
+  /** The advertised address. */
+  public abstract PeerAddress address();
 
-  public EngineConfig withStartTime(Instant value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        serf,
-        catalog,
-        joinPolicy,
-        authenticated,
-        lastEpoch,
-        value,
-        preloaded);
-  }
+  /** The local member's tags; the catalog's own tag is added. */
+  public abstract Map<String, String> tags();
 
-  public EngineConfig withJoinPolicy(JoinPolicy value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        serf,
-        catalog,
-        value,
-        authenticated,
-        lastEpoch,
-        startTime,
-        preloaded);
-  }
+  /** The timing of failure detection and gossip. */
+  public abstract SwimConfig swim();
 
-  public EngineConfig withPreloaded(PreloadedMembers value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        serf,
-        catalog,
-        joinPolicy,
-        authenticated,
-        lastEpoch,
-        startTime,
-        value);
-  }
+  /** How the Serf layer behaves. */
+  public abstract SerfConfig serf();
 
-  public EngineConfig withAuthenticated(boolean value) {
-    return new EngineConfig(
-        name,
-        address,
-        tags,
-        swim,
-        serf,
-        catalog,
-        joinPolicy,
-        value,
-        lastEpoch,
-        startTime,
-        preloaded);
+  /** How the service catalog behaves. */
+  public abstract ReplicationConfig catalog();
+
+  /** Decides which processes may join. */
+  public abstract JoinPolicy joinPolicy();
+
+  /** Whether the driver delivers only messages encrypted with a key of the cluster. */
+  public abstract boolean authenticated();
+
+  /** The catalog epoch of this node's previous run, 0 if unknown. */
+  public abstract long lastEpoch();
+
+  /** The wall clock at the start; it only limits forged Lamport times. */
+  public abstract Instant startTime();
+
+  /** Members known to the whole cluster from the start; only for large simulations. */
+  public abstract Optional<PreloadedMembers> preloaded();
+
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
+
+    public abstract Builder serf(SerfConfig value);
+
+    public abstract Builder joinPolicy(JoinPolicy value);
+
+    public abstract Builder authenticated(boolean value);
+
+    public abstract Builder lastEpoch(long value);
+
+    public abstract Builder startTime(Instant value);
+
+    public abstract Builder preloaded(PreloadedMembers value);
+
+    public abstract EngineConfig build();
+
+    abstract Builder name(String value);
+
+    abstract Builder address(PeerAddress value);
+
+    abstract Builder tags(Map<String, String> value);
+
+    abstract Builder swim(SwimConfig value);
+
+    abstract Builder catalog(ReplicationConfig value);
   }
 }

@@ -139,7 +139,7 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void start(long nowNanos) {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
-    PreloadedMembers preloaded = config.preloaded();
+    PreloadedMembers preloaded = config.preloaded().orElse(null);
     if (preloaded != null) {
       swim.preload(preloaded.swim(), preloaded.ring());
       serf.preload(preloaded.serf());

@@ -80,8 +80,8 @@ final class DialingEngine implements Outbox {
     known.forEach(member -> up.put(member.address(), member.name()));
     engine =
         new LayeredEngine(
-            EngineConfig.of("a", address(1), Map.of(), SwimConfig.lan())
-                .withPreloaded(PreloadedMembers.of(known)),
+            EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan())
+                .preloaded(PreloadedMembers.of(known)).build(),
             new Sizer(),
             new SplittableRandom(seed),
             null,

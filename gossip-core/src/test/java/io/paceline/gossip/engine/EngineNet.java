@@ -166,7 +166,7 @@ final class EngineNet {
       this.streams = new StreamCodec(wire);
       this.engine =
           new LayeredEngine(
-              EngineConfig.of(name, address, Map.of("role", name), SwimConfig.lan()),
+              EngineConfig.builder(name, address, Map.of("role", name), SwimConfig.lan()).build(),
               new Sizer(packets.overheadBytes()),
               random.split(),
               null,

@@ -51,8 +51,10 @@ public final class ConvergedStart implements Engines {
   @Override
   public GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
-    EngineConfig config = Engines.config(simulation, node, lastEpoch);
-    return Engines.layered(
-        simulation, members == null ? config : config.withPreloaded(members), random, outbox);
+    EngineConfig.Builder config = Engines.config(simulation, node, lastEpoch);
+    if (members != null) {
+      config.preloaded(members);
+    }
+    return Engines.layered(simulation, config.build(), random, outbox);
   }
 }

@@ -23,14 +23,14 @@ interface Engines {
   /** The engine that runs in production, unchanged. */
   static GossipEngine production(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
-    return layered(simulation, config(simulation, node, lastEpoch), random, outbox);
+    return layered(simulation, config(simulation, node, lastEpoch).build(), random, outbox);
   }
 
   /** The configuration of the node's engine. */
-  static EngineConfig config(Simulation simulation, VirtualNode node, long lastEpoch) {
-    return EngineConfig.of(node.name(), node.address(), Map.of(), simulation.options().swim())
-        .withLastEpoch(lastEpoch)
-        .withStartTime(Instant.EPOCH.plus(simulation.now()));
+  static EngineConfig.Builder config(Simulation simulation, VirtualNode node, long lastEpoch) {
+    return EngineConfig.builder(node.name(), node.address(), Map.of(), simulation.options().swim())
+        .lastEpoch(lastEpoch)
+        .startTime(Instant.EPOCH.plus(simulation.now()));
   }
 
   /** The same with another configuration. */
