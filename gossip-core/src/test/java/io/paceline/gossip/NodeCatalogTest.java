@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Ports;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
@@ -77,12 +78,17 @@ final class NodeCatalogTest {
   void check_results_replicate_to_peers() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     GossipNode peer = peerOf(owner);
-    try (ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      HealthCheck check = HealthCheck.tcp("127.0.0.1", port.getLocalPort()).interval(OFTEN).build();
-      owner.catalog().register(web(), List.of(check)).join();
+    int port = Ports.free();
+    HealthCheck check = HealthCheck.tcp("127.0.0.1", port).interval(OFTEN).build();
+    owner.catalog().register(web(), List.of(check)).join();
+    awaitHealth(peer, HealthStatus.CRITICAL, "refused");
+
+    ServerSocket listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+    try (listener) {
       awaitHealth(peer, HealthStatus.PASSING, "accepted");
     }
-    // A probe that races with the close is reset. A change of the output alone is broadcast late.
+    // The close resets a run that waits in the backlog. Peers then keep that output for minutes,
+    // because only a change of the status is urgent.
     awaitHealth(peer, HealthStatus.CRITICAL, "");
   }
 
