@@ -3,6 +3,7 @@ package io.paceline.catalog.selection;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
  *
  * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
- * chooser keeps them. {@link Selection#freshness} tells when that is so.
+ * chooser keeps them, except those of a member that has crashed. {@link Selection#freshness} tells when that is so.
  */
 public final class ServiceChooser {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
@@ -111,6 +112,16 @@ public final class ServiceChooser {
           .remote(datacenter)
           .map(remote -> remote.catalog().service(view.service()).isUnknown())
           .orElse(!snapshot.remotesFreshness().isCurrent());
+    }
+
+    /** A crash makes a service unknown too, but its instances were hidden on purpose. */
+    Origin withoutCrashed(CatalogSnapshot snapshot) {
+      if (datacenter != null) {
+        return this;
+      }
+      List<ServiceEntry> others =
+          view.select(entry -> !MemberNode.hasCrashed(entry.node(), snapshot));
+      return new Origin(null, ServiceView.of(view.service(), others, view.freshness()));
     }
   }
 
@@ -357,7 +368,7 @@ public final class ServiceChooser {
     boolean isKept = false;
     if (selection.isEmpty()) {
       Origin before = last == null ? null : last.origin;
-      origin = before != null && before.isUnknownIn(snapshot) ? before : null;
+      origin = before != null && before.isUnknownIn(snapshot) ? before.withoutCrashed(snapshot) : null;
       if (origin != null) {
         isKept = true;
         observed = observe(origin.view, last);

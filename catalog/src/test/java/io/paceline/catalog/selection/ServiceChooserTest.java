@@ -8,6 +8,7 @@ import static io.paceline.catalog.selection.Instances.nodes;
 import static io.paceline.catalog.selection.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
@@ -48,6 +49,13 @@ class ServiceChooserTest {
       builder.removeNode(node);
       builder.remove("web", node, "web");
       snapshot = builder.snapshot();
+    }
+
+    /** Hides the instance of a node, as on evidence of a crash. */
+    void crash(String node) {
+      builder.putNode(on(node).node().toBuilder().crashed(true).build());
+      builder.freshness("web", Freshness.partial(0, node + " seems to have crashed"));
+      deregister(node);
     }
 
     void deregister(String node) {
@@ -98,6 +106,18 @@ class ServiceChooserTest {
     assertThat(chosenNode(chooser)).isEqualTo("b");
     catalog.deregister("b");
     assertThat(chooser.choose()).isEmpty();
+  }
+
+  @Test
+  void the_last_instance_is_not_kept_if_its_member_has_crashed() {
+    catalog.put(on("a"));
+    ServiceChooser chooser = chooser().build();
+    assertThat(chosenNode(chooser)).isEqualTo("a");
+
+    catalog.crash("a");
+
+    assertThat(chooser.choose()).isEmpty();
+    assertThat(chooser.noInstance().reason()).isEqualTo(NoInstanceException.Reason.UNKNOWN);
   }
 
   @Test
