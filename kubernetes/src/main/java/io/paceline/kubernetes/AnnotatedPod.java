@@ -59,7 +59,7 @@ record AnnotatedPod(
 
   /** The id of a pod's instance. */
   static String id(String namespace, String name) {
-    return "pod:" + namespace + ":" + name;
+    return KubernetesPods.ID_PREFIX + namespace + ":" + name;
   }
 
   String id() {

@@ -32,8 +32,14 @@ import org.slf4j.LoggerFactory;
  * peers. Thread-safe.
  */
 public final class KubernetesPods implements AutoCloseable {
-  /** The key in an instance's meta that marks it as a pod's. Its use loads no class. */
+  /** The key in an instance's meta with its pod's uid. Its use loads no class. */
   public static final String UID_META = "k8s-pod-uid";
+
+  /**
+   * Begins the id of a pod's instance. The meta alone does not identify one: an application may use
+   * the same key, and a mirrored instance has the meta of its original. Its use loads no class.
+   */
+  public static final String ID_PREFIX = "pod:";
 
   private static final Logger log = LoggerFactory.getLogger(KubernetesPods.class);
 

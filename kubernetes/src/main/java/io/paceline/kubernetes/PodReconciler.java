@@ -58,6 +58,7 @@ final class PodReconciler {
   /** The registry's instances of pods. Any thread may call it. */
   List<ServiceInstance> instances() {
     return registry.registrations().stream()
+        .filter(instance -> instance.id().startsWith(KubernetesPods.ID_PREFIX))
         .filter(instance -> instance.meta().containsKey(KubernetesPods.UID_META))
         .toList();
   }

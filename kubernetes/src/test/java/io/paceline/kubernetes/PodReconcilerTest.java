@@ -3,6 +3,7 @@ package io.paceline.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.Map;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -67,7 +68,8 @@ class PodReconcilerTest {
 
   @Test
   void removes_the_instances_of_missing_pods_and_no_others() {
-    registry.register(ServiceInstance.builder("web").id("by-hand").port(80).build()).join();
+    Map<String, String> meta = Map.of(KubernetesPods.UID_META, "of-another-cluster");
+    registry.register(ServiceInstance.builder("web").id("by-hand").port(80).meta(meta).build()).join();
     reconcile(web, new TestPod("web-2", "web"));
 
     reconcile(web);
