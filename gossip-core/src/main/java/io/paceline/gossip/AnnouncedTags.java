@@ -1,6 +1,5 @@
 package io.paceline.gossip;
 
-import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
@@ -23,7 +22,7 @@ final class AnnouncedTags {
 
   /** An empty value stands for an absent tag, which the user cannot set either. */
   private Map<String, String> reserved =
-      new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", RestartingPeers.TAG, ""));
+      new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
 
   /**
    * @param announcer throws if the tags are invalid; nothing has changed then
@@ -52,7 +51,7 @@ final class AnnouncedTags {
   }
 
   synchronized CompletableFuture<Void> setRestarting(Duration grace) {
-    return setReserved(RestartingPeers.TAG, Long.toString(grace.toSeconds()));
+    return setReserved(CatalogProtocol.RESTART_TAG, Long.toString(grace.toSeconds()));
   }
 
   private CompletableFuture<Void> setReserved(String tag, String value) {

@@ -460,6 +460,9 @@ public final class GossipNode implements AutoCloseable {
    * the catalog. Serf and Consul members ignore the announcement. The future completes after three
    * gossip intervals, in which the node has passed the broadcast on.
    *
+   * <p>It is for an {@linkplain GossipConfig#agent agent}. The services of any other node end with
+   * its process, so peers take its shutdown for a crash despite the announcement.
+   *
    * @param grace from one second to one minute
    * @throws IllegalArgumentException if it is not, or if the member's tags have no room for 14
    *     bytes

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.replication.CatalogProtocol;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,9 +11,6 @@ import java.util.Map;
  * Confined to the engine's thread.
  */
 public final class RestartingPeers {
-  /** Its value is the grace period in seconds. */
-  public static final String TAG = "pl_restart";
-
   /** Limits how long a forged or mistaken tag can hide a crash. */
   public static final Duration GRACE_MAX = Duration.ofMinutes(1);
 
@@ -22,7 +20,7 @@ public final class RestartingPeers {
 
   /** A peer is alive or suspect, and has these tags. Repeating the tag does not extend the time. */
   void onUp(long nowNanos, String peer, Map<String, String> tags) {
-    String seconds = tags.get(TAG);
+    String seconds = tags.get(CatalogProtocol.RESTART_TAG);
     if (seconds != null && seconds.matches("[0-9]{1,9}")) {
       long graceNanos = Duration.ofSeconds(Long.parseLong(seconds)).toNanos();
       deadlinesNanos.putIfAbsent(peer, nowNanos + Math.min(graceNanos, GRACE_MAX.toNanos()));

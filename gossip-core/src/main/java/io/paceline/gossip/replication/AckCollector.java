@@ -122,9 +122,12 @@ final class AckCollector {
         all.stream().filter(peer -> isMissing(peer, wait)).map(CatalogPeer::name).toList());
   }
 
-  /** A suspect is asked, but not waited for: one crash would delay every stop in the cluster. */
+  /**
+   * A suspect is asked, but not waited for: one crash would delay every stop in the cluster. The
+   * same holds for a member that has announced its restart, which nobody suspects meanwhile.
+   */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
-    return peer.suspicion() == Suspicion.NONE && !hasAcked(peer, wait);
+    return peer.suspicion() == Suspicion.NONE && !hasAcked(peer, wait) && !peer.node().meta().containsKey(CatalogProtocol.RESTART_TAG);
   }
 
   private boolean hasAcked(CatalogPeer peer, Wait wait) {

@@ -56,6 +56,9 @@ public final class CatalogProtocol {
   /** The tag of a member whose services outlive its process. Peers do not watch it. */
   public static final String AGENT_TAG = "pl_agent";
 
+  /** The tag of a member that is restarting. Its value is the grace period in seconds. */
+  public static final String RESTART_TAG = "pl_restart";
+
   /** The version of the protocol, in the tag and in every message. */
   public static final int VERSION = 1;
 

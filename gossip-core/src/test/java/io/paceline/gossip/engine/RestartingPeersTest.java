@@ -4,6 +4,9 @@ import static io.paceline.gossip.cluster.MemberStatus.ALIVE;
 import static io.paceline.gossip.cluster.MemberStatus.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.ServiceInstance;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,13 +52,25 @@ class RestartingPeersTest {
   }
 
   @Test
+  void drain_does_not_wait_for_a_restarting_member() {
+    stopWith("30");
+    a.command(new Command.Register(ServiceInstance.builder("web").node("a").port(80).build()));
+    a.command(new Command.AwaitAcks(1));
+    net.until(() -> b.emitted.contains(new EngineEvent.DeliveryAwaited()), 2);
+    b.command(new Command.Delivered());
+
+    net.run(1);
+    assertThat(a.emitted).contains(new EngineEvent.Acknowledged(1, Acknowledgements.of(1, List.of())));
+  }
+
+  @Test
   void invalid_announcement_is_ignored() {
     stopWith("-1");
     net.until(() -> a.sees("c") == FAILED, 12);
   }
 
   private void stopWith(String grace) {
-    c.command(new Command.SetTags(Map.of(RestartingPeers.TAG, grace)));
+    c.command(new Command.SetTags(Map.of(CatalogProtocol.RESTART_TAG, grace)));
     net.run(1);
     net.crash(c);
   }
