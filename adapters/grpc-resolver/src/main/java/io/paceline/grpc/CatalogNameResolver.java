@@ -108,33 +108,37 @@ final class CatalogNameResolver extends NameResolver {
   /** Calls may be concurrent. Their results must reach the listener in the order of their reads. */
   private void resolve() {
     synchronized (lookLock) {
-      CompletableFuture<Void> imported;
-      Selection selection;
-      boolean importing;
       try {
-        imported = catalog.load(service);
-        importing = !imported.isDone();
-        selection = chooser.selection();
+        look();
       } catch (IllegalStateException closed) {
         return; // the channel keeps its addresses
       }
-      if (importing && selection.isEmpty()) {
-        imported.thenRun(this::refresh); // an error now would fail the channel's first calls
-        return;
-      }
-      resolved = selection;
-      List<EquivalentAddressGroup> groups = AddressGroups.of(selection);
-      scheduling.channel().executeLater(() -> notifyListener(selection, groups));
     }
     scheduling.channel().drain(); // not under the lock: it may call the channel
   }
 
-  private void notifyListener(Selection selection, List<EquivalentAddressGroup> groups) {
+  /** Makes all reads of the catalog: an exception in the channel's context would be fatal to it. */
+  private void look() {
+    CompletableFuture<Void> imported = catalog.load(service);
+    boolean importing = !imported.isDone();
+    Selection selection = chooser.selection();
+    if (importing && selection.isEmpty()) {
+      imported.thenRun(this::refresh); // an error now would fail the channel's first calls
+      return;
+    }
+    resolved = selection;
+    List<EquivalentAddressGroup> groups = AddressGroups.of(selection);
+    StatusOr<List<EquivalentAddressGroup>> answer =
+        groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
+    boolean retains = !chooser.lastKnownGoodAge().isZero();
+    scheduling.channel().executeLater(() -> notifyListener(selection, answer, retains));
+  }
+
+  private void notifyListener(
+      Selection selection, StatusOr<List<EquivalentAddressGroup>> answer, boolean retains) {
     if (shutdown || listener == null) {
       return;
     }
-    StatusOr<List<EquivalentAddressGroup>> answer =
-        groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
     Attributes attributes =
         Attributes.newBuilder()
             .set(ChooserLoadBalancer.SOURCE, new ChooserLoadBalancer.Source(chooser, selection))
@@ -145,7 +149,7 @@ final class CatalogNameResolver extends NameResolver {
             .setAttributes(attributes)
             .setServiceConfig(serviceConfig)
             .build());
-    scheduleRefresh(selection.validUntil());
+    scheduleRefresh(selection.validUntil(), retains);
   }
 
   private Status unavailable(Selection selection) {
@@ -155,7 +159,7 @@ final class CatalogNameResolver extends NameResolver {
             : "could not resolve the address of any instance of " + service);
   }
 
-  private void scheduleRefresh(Optional<Instant> validUntil) {
+  private void scheduleRefresh(Optional<Instant> validUntil, boolean retains) {
     if (nextRefresh != null) {
       nextRefresh.cancel(false);
       nextRefresh = null;
@@ -164,7 +168,7 @@ final class CatalogNameResolver extends NameResolver {
     if (validUntil.isPresent()) {
       millis = Math.max(1, validUntil.get().toEpochMilli() - System.currentTimeMillis());
     }
-    if (!chooser.lastKnownGoodAge().isZero()) {
+    if (retains) {
       millis = Math.min(millis, LAST_KNOWN_GOOD_MILLIS);
     }
     if (millis != Long.MAX_VALUE) {

@@ -55,6 +55,12 @@ class CatalogNameResolverTest {
   private final ServiceCatalog catalog =
       new ServiceCatalog() {
         @Override
+        public CompletableFuture<Void> load(String service) {
+          watches.requireOpen();
+          return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
         public CatalogSnapshot snapshot() {
           return watches.snapshot();
         }
@@ -174,6 +180,17 @@ class CatalogNameResolverTest {
     builder.remove("orders", "n1", "orders");
     watches.publish(builder.snapshot());
     runTasks();
+    assertThat(lastAddresses()).hasSize(1);
+  }
+
+  @Test
+  void a_result_is_delivered_although_the_catalog_closes_before_the_channel_takes_it() {
+    start();
+    channel.execute(
+        () -> {
+          put("n1", HealthStatus.PASSING);
+          watches.close();
+        });
     assertThat(lastAddresses()).hasSize(1);
   }
 

@@ -7,7 +7,6 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
-import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.ServiceChoosers;
 import java.io.IOException;
@@ -83,7 +82,7 @@ final class HttpServiceCall<T> {
             (done, never) -> {
               try {
                 sendAsync(begin(), pushes, result);
-              } catch (NoInstanceException | RuntimeException e) {
+              } catch (IOException | RuntimeException e) {
                 result.completeExceptionally(e);
               }
             });
@@ -138,14 +137,22 @@ final class HttpServiceCall<T> {
 
   /** Only a call without an instance waits for an answer that the catalog expects. */
   private CompletableFuture<Void> loaded() {
-    return choosers.selection(service).isEmpty()
-        ? catalog.load(service)
-        : CompletableFuture.completedFuture(null);
+    try {
+      return choosers.selection(service).isEmpty()
+          ? catalog.load(service)
+          : CompletableFuture.completedFuture(null);
+    } catch (IllegalStateException closed) {
+      return CompletableFuture.completedFuture(null); // begin() reports it
+    }
   }
 
-  private CallAttempt begin() throws NoInstanceException {
-    ServiceChooser chooser = choosers.chooser(service);
-    return chooser.choose().orElseThrow(chooser::noInstance).begin();
+  private CallAttempt begin() throws IOException {
+    try {
+      ServiceChooser chooser = choosers.chooser(service);
+      return chooser.choose().orElseThrow(chooser::noInstance).begin();
+    } catch (IllegalStateException closed) {
+      throw new IOException("could not call " + service + ": " + closed.getMessage(), closed);
+    }
   }
 
   private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {

@@ -122,14 +122,16 @@ public final class DiscoveryInterceptor {
       if (choosers.selection(service).isEmpty()) {
         catalog.load(service).get();
       }
+      ServiceChooser chooser = choosers.chooser(service);
+      return chooser.choose().orElseThrow(chooser::noInstance).begin();
+    } catch (IllegalStateException closed) { // OkHttp would let it end a thread of its dispatcher
+      throw new IOException("could not call " + service + ": " + closed.getMessage(), closed);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);
     } catch (ExecutionException e) {
       throw new IOException("could not load " + service, e.getCause());
     }
-    ServiceChooser chooser = choosers.chooser(service);
-    return chooser.choose().orElseThrow(chooser::noInstance).begin();
   }
 
   private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {

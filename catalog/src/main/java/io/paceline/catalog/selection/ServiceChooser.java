@@ -271,7 +271,12 @@ public final class ServiceChooser {
 
   Optional<CallAttempt> retry(CallAttempt failed, String key) {
     long now = settings.nanoTime.getAsLong();
-    Chosen next = choose(key, entry -> !failed.hasTried(entry)).orElse(null);
+    Chosen next;
+    try {
+      next = choose(key, entry -> !failed.hasTried(entry)).orElse(null);
+    } catch (IllegalStateException closed) {
+      return Optional.empty(); // the call ends with its own failure
+    }
     return next != null && retryBudget.tryWithdraw(now)
         ? Optional.of(new CallAttempt(next, next.load().begin(now), failed))
         : Optional.empty();

@@ -177,6 +177,17 @@ public abstract class HttpCallerContract {
   }
 
   @Test
+  final void a_call_fails_with_an_io_exception_once_the_catalog_is_closed() throws Exception {
+    instance("a");
+    catalog.close();
+    Future<String> call = post(ORDERS, "order", PATIENCE);
+    assertThatThrownBy(call::get)
+        .cause()
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("the catalog is closed");
+  }
+
+  @Test
   final void a_call_in_flight_at_a_killed_instance_fails_and_is_not_repeated() throws Exception {
     ScriptedHttpServer a = instance("a");
     ScriptedHttpServer b = instance("b");
