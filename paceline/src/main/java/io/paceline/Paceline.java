@@ -334,8 +334,8 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Stops everything without a leave; it blocks until the threads have ended. Unless {@link #leave}
-   * came first, peers take it for a crash, and the registrations stay in Consul until they report it.
-   * Idempotent.
+   * came first, peers take it for a crash, and the registrations stay in Consul until they report
+   * it. Idempotent.
    */
   public void shutdown() {
     closeServers();

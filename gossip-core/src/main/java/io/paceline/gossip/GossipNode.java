@@ -148,7 +148,11 @@ public final class GossipNode implements AutoCloseable {
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
     EngineConfig engineConfig =
-        config.engine(address, stored.isPresent(), wan.port()).lastEpoch(store.lastEpoch()).startTime(Instant.now()).build();
+        config
+            .engine(address, stored.isPresent(), wan.port())
+            .lastEpoch(store.lastEpoch())
+            .startTime(Instant.now())
+            .build();
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Ports;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
@@ -15,6 +14,7 @@ import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.testing.Allocation;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,6 @@ package io.paceline.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.util.Map;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +69,9 @@ class PodReconcilerTest {
   @Test
   void removes_the_instances_of_missing_pods_and_no_others() {
     Map<String, String> meta = Map.of(KubernetesPods.UID_META, "of-another-cluster");
-    registry.register(ServiceInstance.builder("web").id("by-hand").port(80).meta(meta).build()).join();
+    registry
+        .register(ServiceInstance.builder("web").id("by-hand").port(80).meta(meta).build())
+        .join();
     reconcile(web, new TestPod("web-2", "web"));
 
     reconcile(web);

@@ -158,8 +158,8 @@ public interface ServiceRegistry {
    * Waits until the other members have every change whose future has completed. A member
    * acknowledges when its lookups, DNS and HTTP responses show the changes, and its listeners have
    * returned or taken half a second. If this node registers in Consul, its servers must have the
-   * changes too. Suspect and restarting members, members without a catalog (serf, Consul) and other datacenters
-   * are not waited for. It costs two small datagrams per member.
+   * changes too. Suspect and restarting members, members without a catalog (serf, Consul) and other
+   * datacenters are not waited for. It costs two small datagrams per member.
    *
    * @return completes after {@link Acknowledgements#TIME_LIMIT} at most, and names the receivers
    *     that are missing then. It fails only if the node is closed

@@ -3,7 +3,6 @@ package io.paceline.catalog.selection;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
-import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
@@ -16,6 +15,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LastKnownGood;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
+import io.paceline.catalog.snapshot.MemberNode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
  *
  * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
- * chooser keeps them, except those of a member that has crashed. {@link Selection#freshness} tells when that is so.
+ * chooser keeps them, except those of a member that has crashed. {@link Selection#freshness} tells
+ * when that is so.
  */
 public final class ServiceChooser {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
@@ -373,7 +374,8 @@ public final class ServiceChooser {
     boolean isKept = false;
     if (selection.isEmpty()) {
       Origin before = last == null ? null : last.origin;
-      origin = before != null && before.isUnknownIn(snapshot) ? before.withoutCrashed(snapshot) : null;
+      origin =
+          before != null && before.isUnknownIn(snapshot) ? before.withoutCrashed(snapshot) : null;
       if (origin != null) {
         isKept = true;
         observed = observe(origin.view, last);

@@ -8,8 +8,8 @@ import static io.paceline.catalog.selection.Instances.nodes;
 import static io.paceline.catalog.selection.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;

@@ -127,7 +127,9 @@ final class AckCollector {
    * same holds for a member that has announced its restart, which nobody suspects meanwhile.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
-    return peer.suspicion() == Suspicion.NONE && !hasAcked(peer, wait) && !peer.node().meta().containsKey(CatalogProtocol.RESTART_TAG);
+    return peer.suspicion() == Suspicion.NONE
+        && !hasAcked(peer, wait)
+        && !peer.node().meta().containsKey(CatalogProtocol.RESTART_TAG);
   }
 
   private boolean hasAcked(CatalogPeer peer, Wait wait) {

@@ -81,7 +81,8 @@ final class DialingEngine implements Outbox {
     engine =
         new LayeredEngine(
             EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan())
-                .preloaded(PreloadedMembers.of(known)).build(),
+                .preloaded(PreloadedMembers.of(known))
+                .build(),
             new Sizer(),
             new SplittableRandom(seed),
             null,

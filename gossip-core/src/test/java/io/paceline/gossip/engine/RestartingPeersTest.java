@@ -4,9 +4,9 @@ import static io.paceline.gossip.cluster.MemberStatus.ALIVE;
 import static io.paceline.gossip.cluster.MemberStatus.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.replication.CatalogProtocol;
-import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.gossip.replication.CatalogProtocol;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +60,8 @@ class RestartingPeersTest {
     b.command(new Command.Delivered());
 
     net.run(1);
-    assertThat(a.emitted).contains(new EngineEvent.Acknowledged(1, Acknowledgements.of(1, List.of())));
+    assertThat(a.emitted)
+        .contains(new EngineEvent.Acknowledged(1, Acknowledgements.of(1, List.of())));
   }
 
   @Test

@@ -44,7 +44,8 @@ final class RunningEngine implements AutoCloseable {
                 "node", any, wire, streamTimeout, ip -> true, SeedProviders.NONE),
             new Owner());
     EngineConfig config =
-        EngineConfig.builder("node", PeerAddress.of(driver.address()), Map.of(), SwimConfig.local()).build();
+        EngineConfig.builder("node", PeerAddress.of(driver.address()), Map.of(), SwimConfig.local())
+            .build();
     driver.start(
         (out, sizer) -> new LayeredEngine(config, sizer, new SplittableRandom(1), null, out));
     driver.receive();

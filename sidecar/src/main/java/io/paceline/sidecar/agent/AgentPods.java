@@ -34,7 +34,8 @@ final class AgentPods implements AutoCloseable {
       return;
     }
     for (ServiceInstance instance : paceline.registry().registrations()) {
-      if (instance.id().startsWith(KubernetesPods.ID_PREFIX) && instance.meta().containsKey(KubernetesPods.UID_META)) {
+      if (instance.id().startsWith(KubernetesPods.ID_PREFIX)
+          && instance.meta().containsKey(KubernetesPods.UID_META)) {
         Futures.logFailure(paceline.registry().deregister(instance.id()));
       }
     }
