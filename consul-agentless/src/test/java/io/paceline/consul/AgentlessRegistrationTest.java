@@ -39,9 +39,12 @@ final class AgentlessRegistrationTest {
               new Hanging(),
               System::nanoTime,
               new SplittableRandom(1)));
-  private final AgentlessRegistration registration =
-      AgentlessRegistration.start(
-          servers, RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build());
+  private final AgentlessRegistration registration = start("web-1");
+
+  private AgentlessRegistration start(String node) {
+    return AgentlessRegistration.start(
+        servers, RegistrationConfig.builder(node, "10.0.0.1").expectedProcesses(1).build());
+  }
 
   /** Says nothing until the deadline where it hangs. */
   private final class Hanging implements BufferedTransport {
@@ -104,17 +107,21 @@ final class AgentlessRegistrationTest {
 
   @Test
   void code_that_is_chained_to_a_future_may_wait_for_another_registration() throws Exception {
+    AgentlessRegistration late;
     CompletableFuture<?> chained;
     synchronized (consul) { // no future completes before its code is chained
+      late = start("web-2");
       chained =
           CompletableFuture.allOf(
-              registration.nodeRegistered().thenRun(() -> registration.register(web("a")).join()),
-              registration
-                  .register(web("b"))
-                  .thenRun(() -> registration.register(web("c")).join()));
+              late.nodeRegistered().thenRun(() -> late.register(web("a")).join()),
+              late.register(web("b")).thenRun(() -> late.register(web("c")).join()));
     }
-    chained.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertThat(consul.services("paceline-web-1")).containsExactly("a", "b", "c");
+    try {
+      chained.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } finally {
+      late.shutdown();
+    }
+    assertThat(consul.services("paceline-web-2")).containsExactly("a", "b", "c");
   }
 
   private static ServiceInstance web(String id) {
