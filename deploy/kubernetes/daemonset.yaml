@@ -5,11 +5,11 @@
 apiVersion: v1
 kind: ResourceQuota
 metadata:
-  name: paceline-priority
-  namespace: paceline
+  name: "paceline-priority"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   hard: {pods: "10k"}
   scopeSelector:
@@ -19,11 +19,11 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: paceline
-  namespace: paceline
+  name: "paceline"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 ---
 # A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
 apiVersion: v1
@@ -33,14 +33,14 @@ metadata:
   namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 data:
   patch: |
     spec:
       template:
         metadata:
           labels:
-            paceline.io/member: paceline
+            paceline.io/member: "paceline"
         spec:
           initContainers:
             - name: paceline
@@ -94,10 +94,10 @@ data:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: paceline:paceline
+  name: "paceline:paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
@@ -105,28 +105,28 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: paceline:paceline
+  name: "paceline:paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "paceline:paceline"}
 subjects:
-  - {kind: ServiceAccount, name: paceline, namespace: paceline}
+  - {kind: ServiceAccount, name: "paceline", namespace: "paceline"}
 ---
 # The members find each other by this name. They join before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: paceline-seeds
-  namespace: paceline
+  name: "paceline-seeds"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    paceline.io/member: paceline
+    paceline.io/member: "paceline"
   ports:
     - {name: gossip, port: 7946, protocol: TCP}
 ---
@@ -134,16 +134,16 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: paceline-dns
-  namespace: paceline
+  name: "paceline-dns"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
     app.kubernetes.io/component: agent
   ports:
     - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
@@ -153,17 +153,17 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: paceline-agent
-  namespace: paceline
+  name: "paceline-agent"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   internalTrafficPolicy: Local
   ipFamilyPolicy: PreferDualStack
   selector:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
     app.kubernetes.io/component: agent
   ports:
     - {name: http, port: 8500, protocol: TCP}
@@ -171,16 +171,16 @@ spec:
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
-  name: paceline
-  namespace: paceline
+  name: "paceline"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: paceline
-      app.kubernetes.io/instance: paceline
+      app.kubernetes.io/instance: "paceline"
       app.kubernetes.io/component: agent
   # The DNS service routes to a new agent before the next one is replaced.
   minReadySeconds: 2
@@ -190,13 +190,13 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: paceline
-        app.kubernetes.io/instance: paceline
+        app.kubernetes.io/instance: "paceline"
         app.kubernetes.io/component: agent
-        paceline.io/member: paceline
+        paceline.io/member: "paceline"
       annotations:
         kubectl.kubernetes.io/default-container: paceline
     spec:
-      serviceAccountName: paceline
+      serviceAccountName: "paceline"
       enableServiceLinks: false
       priorityClassName: "system-node-critical"
       nodeSelector: {"kubernetes.io/os":"linux"}
@@ -206,6 +206,7 @@ spec:
         - name: data
           image: "busybox:1.37"
           imagePullPolicy: IfNotPresent
+          resources: {"limits":{"memory":"256Mi"},"requests":{"cpu":"50m","memory":"128Mi"}}
           command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown 65532 /var/lib/paceline/data"]
           securityContext:
             runAsUser: 0

@@ -9,14 +9,14 @@ metadata:
   namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 data:
   patch: |
     spec:
       template:
         metadata:
           labels:
-            paceline.io/member: paceline
+            paceline.io/member: "paceline"
         spec:
           initContainers:
             - name: paceline
@@ -70,16 +70,16 @@ data:
 apiVersion: v1
 kind: Service
 metadata:
-  name: paceline-seeds
-  namespace: paceline
+  name: "paceline-seeds"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    paceline.io/member: paceline
+    paceline.io/member: "paceline"
   ports:
     - {name: gossip, port: 7946, protocol: TCP}
 ---
@@ -87,15 +87,15 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: paceline-dns
-  namespace: paceline
+  name: "paceline-dns"
+  namespace: "paceline"
   labels:
     app.kubernetes.io/name: paceline
-    app.kubernetes.io/instance: paceline
+    app.kubernetes.io/instance: "paceline"
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:
-    paceline.io/member: paceline
+    paceline.io/member: "paceline"
   ports:
     - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
     - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}

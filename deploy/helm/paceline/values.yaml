@@ -5,7 +5,7 @@ image: ""
 # A shell, for the data directory on the nodes and for `helm test`.
 busyboxImage: busybox:1.37
 imagePullPolicy: IfNotPresent
-# Names of secrets in the release's namespace.
+# Names of secrets. Create them in the release's namespace, and in each of sidecar.namespaces.
 imagePullSecrets: []
 
 # How long the members remember one that has failed or left, such as the agent of a removed node.

@@ -1,6 +1,6 @@
 {{- define "paceline.labels" -}}
 app.kubernetes.io/name: paceline
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
 {{/* Selects the pods of the DaemonSet. */}}
@@ -11,15 +11,15 @@ app.kubernetes.io/component: agent
 
 {{/* Selects every pod that gossips: those of the DaemonSet, and those with a sidecar. */}}
 {{- define "paceline.memberLabel" -}}
-paceline.io/member: {{ .Release.Name }}
+paceline.io/member: {{ quote .Release.Name }}
 {{- end }}
 
 {{/* The metadata of an object in the release's namespace. Takes the context and the suffix of the name. */}}
 {{- define "paceline.metadata" -}}
 {{- $root := first . -}}
 metadata:
-  name: {{ $root.Release.Name }}{{ last . }}
-  namespace: {{ $root.Release.Namespace }}
+  name: {{ print $root.Release.Name (last .) | quote }}
+  namespace: {{ quote $root.Release.Namespace }}
   labels:
     {{- include "paceline.labels" $root | nindent 4 }}
 {{- end }}
@@ -29,9 +29,11 @@ image: {{ required "name the agent's image: --set image=REGISTRY/paceline:TAG" .
 imagePullPolicy: {{ .Values.imagePullPolicy }}
 {{- end }}
 
-{{- define "paceline.busyboxImage" -}}
+{{/* A container with a shell. A namespace with a quota admits it only with resources; it runs before an agent, in its place or briefly. */}}
+{{- define "paceline.busybox" -}}
 image: {{ .Values.busyboxImage | quote }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
+resources: {{ toJson .Values.agent.resources }}
 {{- end }}
 
 {{- define "paceline.imagePullSecrets" -}}

@@ -20,7 +20,7 @@ spec:
         kubectl.kubernetes.io/default-container: paceline
     spec:
       {{- if $agent.pods.enabled }}
-      serviceAccountName: {{ .Release.Name }}
+      serviceAccountName: {{ quote .Release.Name }}
       {{- else }}
       automountServiceAccountToken: false
       {{- end }}
@@ -36,7 +36,7 @@ spec:
       {{- if $agent.hostPath }}
       initContainers:
         - name: data
-          {{- include "paceline.busyboxImage" . | nindent 10 }}
+          {{- include "paceline.busybox" . | nindent 10 }}
           command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown 65532 /var/lib/paceline/data"]
           {{- include "paceline.asRoot" . | nindent 10 }}
           volumeMounts:

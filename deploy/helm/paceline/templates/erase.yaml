@@ -20,14 +20,14 @@ spec:
       {{- include "paceline.imagePullSecrets" . | nindent 6 }}
       initContainers:
         - name: erase
-          {{- include "paceline.busyboxImage" . | nindent 10 }}
+          {{- include "paceline.busybox" . | nindent 10 }}
           command: [rm, -rf, /var/lib/paceline/data]
           {{- include "paceline.asRoot" . | nindent 10 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
       containers:
         - name: erased
-          {{- include "paceline.busyboxImage" . | nindent 10 }}
+          {{- include "paceline.busybox" . | nindent 10 }}
           command: [sh, -c, "trap exit TERM; sleep 2147483647 & wait"]
           {{- include "paceline.restricted" . | nindent 10 }}
       volumes:

@@ -16,6 +16,9 @@ data:
           labels:
             {{- include "paceline.memberLabel" $ | nindent 12 }}
         spec:
+          {{- if $.Values.imagePullSecrets }}
+          {{- include "paceline.imagePullSecrets" $ | nindent 10 }}
+          {{- end }}
           initContainers:
             - name: paceline
               {{- include "paceline.image" $ | nindent 14 }}

@@ -13,7 +13,7 @@ spec:
   {{- include "paceline.imagePullSecrets" . | nindent 2 }}
   containers:
     - name: test
-      {{- include "paceline.busyboxImage" . | nindent 6 }}
+      {{- include "paceline.busybox" . | nindent 6 }}
       command:
         - sh
         - -exc

@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What can be checked of the chart without a cluster. */
 @Interop
@@ -44,6 +46,33 @@ class HelmChartTest {
     assertThat(lint.status()).as(lint.output()).isZero();
     assertThat(helm("template", "paceline", CHART, "--set", values).output())
         .contains("kind: NetworkPolicy", "kind: PodMonitor", "\n    b: \"c\"\n");
+  }
+
+  @Test
+  void names_stay_strings_if_they_look_like_a_number_or_a_boolean() throws Exception {
+    String values = "image=a,networkPolicy.enabled=true,podMonitor.enabled=true";
+    Outcome chart = helm("template", "yes", CHART, "--namespace", "1234", "--set", values);
+    assertThat(chart.output())
+        .contains("namespace: \"1234\"")
+        .doesNotContainPattern("(?m): (yes|1234)([,}]|$)");
+  }
+
+  /** A namespace with a quota admits no pod otherwise. */
+  @ParameterizedTest
+  @ValueSource(strings = {"image=a", "image=a,agent.erase=true"})
+  void every_container_declares_its_resources(String values) throws Exception {
+    List<String> lines = helm("template", "p", CHART, "--set", values).output().lines().toList();
+    assertThat(lines.stream().filter(line -> line.contains(" resources: {")))
+        .isNotEmpty()
+        .hasSameSizeAs(lines.stream().filter(line -> line.contains(" image: ")).toList());
+  }
+
+  @Test
+  void sidecar_can_pull_its_image_from_a_private_registry() throws Exception {
+    String values = "image=a,imagePullSecrets={registry}";
+    Outcome patch = helm("template", "p", CHART, "--set", values, "-s", "templates/sidecar.yaml");
+    assertThat(patch.output())
+        .contains("\n        spec:\n          imagePullSecrets: [{name: \"registry\"}]\n");
   }
 
   @ParameterizedTest
