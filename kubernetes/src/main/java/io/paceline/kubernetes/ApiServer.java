@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -77,7 +78,8 @@ final class ApiServer implements AutoCloseable {
     options.setLimit(PAGE_PODS);
     while (true) {
       KubernetesResourceList<PodResource> page =
-          call(api -> api.resources(PodResource.class).inAnyNamespace().list(options));
+          call(
+              times.list(), api -> api.resources(PodResource.class).inAnyNamespace().list(options));
       page.getItems().forEach(each);
       String next = page.getMetadata().getContinue();
       if (next == null || next.isEmpty()) {
@@ -94,14 +96,16 @@ final class ApiServer implements AutoCloseable {
     options.setResourceVersion(version);
     options.setAllowWatchBookmarks(true);
     options.setTimeoutSeconds(times.watch().toSeconds());
-    return call(api -> api.resources(PodResource.class).inAnyNamespace().watch(options, watcher));
+    return call(
+        times.request(),
+        api -> api.resources(PodResource.class).inAnyNamespace().watch(options, watcher));
   }
 
   /** Creates the event for a problem, unless an earlier run has. */
   void report(PodProblem problem) throws IOException, InterruptedException {
     EventResource event = EventResource.of(problem, config.node(), Instant.now());
     try {
-      call(api -> api.resources(EventResource.class).resource(event).create());
+      call(times.request(), api -> api.resources(EventResource.class).resource(event).create());
     } catch (IOException e) {
       if (!(e.getCause() instanceof KubernetesClientException refusal
           && refusal.getCode() == HttpURLConnection.HTTP_CONFLICT)) {
@@ -117,14 +121,14 @@ final class ApiServer implements AutoCloseable {
   }
 
   /** On another thread, because the JDK's time limit ends with the head of a response. */
-  private <T> T call(Function<KubernetesClient, T> request)
+  private <T> T call(Duration limit, Function<KubernetesClient, T> request)
       throws IOException, InterruptedException {
     KubernetesClient api = client();
     Future<T> response = threads.submit(() -> request.apply(api));
     try {
-      return response.get(times.request().toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("no response within " + times.request().toSeconds() + " s", e);
+      throw new IOException("no response within " + limit.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       throw new IOException(describe(e), e.getCause());
     } finally {
@@ -173,7 +177,7 @@ final class ApiServer implements AutoCloseable {
     settings.setUserAgent("paceline");
     settings.setHttp2Disable(true); // the JDK would go on using a connection that died silently
     settings.setConnectionTimeout((int) times.request().toMillis());
-    settings.setRequestTimeout((int) times.request().toMillis());
+    settings.setRequestTimeout((int) times.list().toMillis());
     settings.setRequestRetryBackoffLimit(0);
     settings.setWatchReconnectLimit(0);
     return settings;

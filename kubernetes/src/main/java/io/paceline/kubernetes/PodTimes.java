@@ -6,7 +6,9 @@ import java.time.Duration;
  * The timers, which only tests change.
  *
  * @param watch how long a watch lasts, in whole seconds; the next one shows that the server lives
- * @param request the time limit of a request
+ * @param request the time limit of connecting, of opening a watch and of creating an event
+ * @param list the time limit of a page of the list, which is the API server's own. A large cluster
+ *     may need 30 s for it, and the first one includes loading the client's classes
  * @param firstList how long a start waits for the first list, if it has to
  * @param grace how long the API server may fail before the services are marked as unknown
  * @param backoffMax the longest pause between two attempts to list
@@ -15,6 +17,7 @@ import java.time.Duration;
 record PodTimes(
     Duration watch,
     Duration request,
+    Duration list,
     Duration firstList,
     Duration grace,
     Duration backoffMax,
@@ -23,6 +26,7 @@ record PodTimes(
       new PodTimes(
           Duration.ofSeconds(15),
           Duration.ofSeconds(10),
+          Duration.ofSeconds(60),
           Duration.ofSeconds(10),
           Duration.ofSeconds(5),
           Duration.ofSeconds(5),

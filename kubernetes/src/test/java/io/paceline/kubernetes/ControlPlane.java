@@ -138,6 +138,12 @@ final class ControlPlane implements AutoCloseable {
     assertThat(etcdctl.waitFor()).isZero();
   }
 
+  /** While etcd is frozen, the server accepts requests but does not respond. */
+  void freezeStorage(boolean frozen) throws IOException, InterruptedException {
+    String kill = "kill %s %d".formatted(frozen ? "-STOP" : "-CONT", processes.get(0).pid());
+    assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
+  }
+
   private JsonNode post(String path, String yaml) throws IOException, InterruptedException {
     return json(send("POST", url(path), "application/yaml", yaml));
   }

@@ -2,7 +2,9 @@ package io.paceline.kubernetes;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
@@ -18,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -69,17 +73,23 @@ class KubernetesPodsTest {
 
   private void start(String bootId) throws IOException {
     Path data = directory.resolve("data");
-    URI server = URI.create("https://127.0.0.1:" + network.port() + "/");
     pods =
         KubernetesPods.connect(
-            new PodsConfig(node, server, directory, List.of("default:web"), Optional.of(data)),
-            new PodTimes(
-                ofSeconds(1), ofSeconds(10), firstList, ofMillis(1), ofMillis(200), PATIENCE),
-            bootId);
+            config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), bootId);
     member =
         GossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDirectory(data).build());
     pods.registerIn(member.catalog(), services -> member.setIncompleteServices("pods", services));
     member.startGossip();
+  }
+
+  private PodsConfig config(Optional<Path> data) {
+    URI server = URI.create("https://127.0.0.1:" + network.port() + "/");
+    return new PodsConfig(node, server, directory, List.of("default:web"), data);
+  }
+
+  private PodTimes times(Duration request, Duration list) {
+    return new PodTimes(
+        ofSeconds(1), request, list, firstList, ofMillis(1), ofMillis(200), PATIENCE);
   }
 
   /** Starts, and waits for the first watch. */
@@ -221,6 +231,31 @@ class KubernetesPodsTest {
 
     await(() -> web().isAbsent());
     assertThat(pods.status().failures()).isPositive();
+  }
+
+  @Test
+  void a_list_may_take_longer_than_other_requests() throws Exception {
+    create("a");
+    start();
+    try (ApiServer server =
+        new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
+      FutureTask<String> list = new FutureTask<>(() -> server.list(pod -> {}));
+      // Leaves a connection open, so that the time limit of connecting plays no part.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> !server.list(pod -> {}).isEmpty());
+
+      api.freezeStorage(true);
+      try {
+        new Thread(list).start();
+        assertThatExceptionOfType(TimeoutException.class).isThrownBy(() -> list.get(2, SECONDS));
+      } finally {
+        api.freezeStorage(false);
+      }
+
+      assertThat(list.get()).isNotEmpty();
+    }
   }
 
   @Test

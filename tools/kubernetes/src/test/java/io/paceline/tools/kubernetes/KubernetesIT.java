@@ -389,18 +389,13 @@ class KubernetesIT {
     assertThat(cluster.shell("kubectl get secrets -A -o name")).doesNotContain("paceline");
   }
 
-  /** A request to the API server may time out on an overloaded machine, which is a true warning. */
   private void assertNoWarnings() {
     String logs =
         "kubectl logs -n paceline -l app.kubernetes.io/component=agent --tail -1 --prefix";
     String lines = cluster.shell(logs + "; [ ! -e agent.log ] || cat agent.log");
     assertThat(lines).contains("[INFO]");
     softly
-        .assertThat(
-            lines
-                .lines()
-                .filter(line -> !line.matches(".*PodWatch .*no response within.*"))
-                .filter(line -> line.matches(".*\\b(WARN|WARNING|ERROR)\\b.*")))
+        .assertThat(lines.lines().filter(line -> line.matches(".*\\b(WARN|WARNING|ERROR)\\b.*")))
         .isEmpty();
   }
 
