@@ -88,11 +88,16 @@ final class LocalKubernetes implements AutoCloseable {
       Process process =
           command(arguments).redirectOutput(out.toFile()).redirectError(errors.toFile()).start();
       process.getOutputStream().close();
-      process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES);
+      boolean ended = process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES);
       int status = process.destroyForcibly().waitFor();
       String output = Files.readString(out);
       assertThat(status)
-          .as("%s%n%s%s", String.join(" ", arguments), output, Files.readString(errors))
+          .as(
+              "%s%s%n%s%s",
+              ended ? "" : "timed out: ",
+              String.join(" ", arguments),
+              output,
+              Files.readString(errors))
           .isZero();
       return output.strip();
     } catch (IOException e) {
