@@ -17,6 +17,7 @@ extraArgs: []
 agent:
   enabled: true
   # The folder on each node that keeps registrations while a pod is replaced. With "", the pods pass Pod Security "restricted".
+  # Two releases in one cluster need different folders.
   hostPath: /var/lib/paceline-kubernetes
   # Replaces the agents by pods that empty that folder, which has the gossip key. It is the step before `helm uninstall`.
   erase: false
@@ -51,9 +52,11 @@ sidecar:
 dns:
   domain: consul
   # The address of the DNS service, which CoreDNS forwards to. With "", Kubernetes chooses one that lasts until you uninstall.
+  # An upgrade cannot change it.
   clusterIP: ""
 
 # Creates the gossip key and the tokens. Turn it off if `helm template` renders the chart, as in Argo CD: it cannot keep them.
+# An upgrade that turns it off deletes them, and the ConfigMap RELEASE-tokens, unless they have the annotation helm.sh/resource-policy=keep.
 createSecrets: true
 # Tokens for the agents' HTTP API. Each is in the secret RELEASE-token-NAME, in the given namespace or else the release's.
 tokens:
