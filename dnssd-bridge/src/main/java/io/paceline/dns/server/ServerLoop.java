@@ -28,6 +28,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -167,8 +168,16 @@ public final class ServerLoop {
     return (query.overTcp ? out.u16(response.length) : out).write(response, 0, response.length);
   }
 
-  /** Begins to close the sockets and to end the thread. */
+  /**
+   * Begins to close the sockets and to end the thread, after the tasks that are queued: a loop that
+   * is shutting down would reject the sockets that they register. Idempotent.
+   */
   public void shutdown(Duration timeout) {
-    executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      executor.execute(
+          () -> executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (RejectedExecutionException ended) {
+      // An earlier call has ended the loop.
+    }
   }
 }

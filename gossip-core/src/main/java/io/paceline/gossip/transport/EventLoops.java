@@ -131,11 +131,17 @@ public final class EventLoops implements AutoCloseable {
     return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  /** Ends both threads, closing every channel, and waits until they are gone. */
+  /**
+   * Ends both threads, closing every channel, and waits until they are gone. Call it once, after
+   * the listening sockets are closed.
+   */
   @Override
   public void close() {
     engineGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    streamGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    // As a task: streams that were accepted before wait in the loop's queue to be registered, and
+    // a loop that is shutting down would reject each of them with a warning.
+    streams()
+        .execute(() -> streamGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS));
     engineThread.join(PATIENCE);
     streamThread.join(PATIENCE);
   }
