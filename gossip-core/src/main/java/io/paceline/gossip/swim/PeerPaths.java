@@ -15,9 +15,10 @@ import java.util.Set;
  * <p>Nothing is sent as long as nothing is wrong. A peer is checked after a probe without a direct
  * ack, after a stream that failed, and when it pings over TCP, because then it got no ack from
  * here. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check
- * in a hundred mistakes the loss for a firewall. A blocked peer is checked again about once per
- * push/pull interval while it gets messages. A firewall usually concerns all peers, so each blocked
- * peer triggers checks of others.
+ * in a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
+ * after the wait for TCP, because the peer may have stopped meanwhile. A blocked peer is checked
+ * again about once per push/pull interval while it gets messages. A firewall usually concerns all
+ * peers, so each blocked peer triggers checks of others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -36,6 +37,7 @@ final class PeerPaths {
     private int pings;
     private boolean udpAcked;
     private boolean tcpAcked;
+    private boolean tcpOverdue;
 
     Check(PeerAddress peer, PendingPing ping, long tcpDeadlineNanos) {
       this.peer = peer;
@@ -44,7 +46,7 @@ final class PeerPaths {
     }
 
     boolean isDecided() {
-      return tcpAcked && (udpAcked || pings > PINGS);
+      return tcpAcked ? udpAcked || pings > PINGS : tcpOverdue && udpAcked;
     }
   }
 
@@ -97,13 +99,24 @@ final class PeerPaths {
     if (check.isDecided()) {
       end(nowNanos, check);
     } else if (check.pings > PINGS) {
-      check.ping.timeoutAt(check.tcpDeadlineNanos, now -> end(now, check));
+      check.ping.timeoutAt(check.tcpDeadlineNanos, now -> onTcpDeadline(now, check));
     } else {
       if (!check.udpAcked) {
         check.ping.sendUdp();
       }
       long waitNanos = core.config.probe().timeout().toNanos() / 2;
       check.ping.timeoutAt(nowNanos + waitNanos, now -> pingAgain(now, check));
+    }
+  }
+
+  private void onTcpDeadline(long nowNanos, Check check) {
+    if (check.udpAcked && !check.tcpAcked && !fallback.isBlocked(check.peer, Transport.TCP)) {
+      check.tcpOverdue = true;
+      check.udpAcked = false; // that ack is seconds old
+      check.pings = 0;
+      pingAgain(nowNanos, check);
+    } else {
+      end(nowNanos, check);
     }
   }
 

@@ -101,4 +101,14 @@ class PeerPathsTest {
     a.swim.sendUser(B, BODY);
     assertThat(a.out.messagesTo(B, UserMessage.class)).hasSize(1);
   }
+
+  @Test
+  void a_peer_that_stops_during_a_check_is_not_taken_for_a_firewall() {
+    a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
+    a.ackLastPingTo("b");
+    for (int millis = 0; millis < 10_000; millis += 100) {
+      a.pass(100);
+      assertThat(a.swim.isTcpBlocked(B)).isFalse();
+    }
+  }
 }
