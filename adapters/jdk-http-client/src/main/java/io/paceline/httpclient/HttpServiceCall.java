@@ -69,7 +69,7 @@ final class HttpServiceCall<T> {
         try {
           return client.send(requestTo(attempt.entry()), reportingTo(attempt));
         } catch (IOException e) {
-          next = retry(attempt, e).orElseThrow(() -> e);
+          next = retry(attempt, e).orElseThrow(() -> described(attempt, e));
         }
       }
     }
@@ -115,11 +115,16 @@ final class HttpServiceCall<T> {
           }
           Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
           try {
-            Optional<CallAttempt> next =
-                cause instanceof IOException e ? retry(attempt, e) : Optional.empty();
-            next.ifPresentOrElse(
-                retry -> sendAsync(retry, pushes, result),
-                () -> result.completeExceptionally(failure));
+            if (cause instanceof IOException e) {
+              retry(attempt, e)
+                  .ifPresentOrElse(
+                      retry -> sendAsync(retry, pushes, result),
+                      () ->
+                          result.completeExceptionally(
+                              new CompletionException(described(attempt, e))));
+            } else {
+              result.completeExceptionally(failure);
+            }
           } catch (RuntimeException e) { // from the application's filter or strategy
             result.completeExceptionally(e);
           }
@@ -166,6 +171,22 @@ final class HttpServiceCall<T> {
     return timeLeft().filter(Duration::isZero).isPresent() ? Optional.empty() : failed.retry();
   }
 
+  /** The JDK's exception names no address, and the caller does not know which one was chosen. */
+  private IOException described(CallAttempt attempt, IOException failure) {
+    if (!(failure instanceof ConnectException) || failure.getMessage() != null) {
+      return failure;
+    }
+    IOException named =
+        new ConnectException(
+            "could not connect to " + service + " at " + addressOf(attempt.entry()));
+    named.initCause(failure);
+    return named;
+  }
+
+  private static HostAndPort addressOf(ServiceEntry instance) {
+    return HostAndPort.of(instance.address(), instance.instance().port());
+  }
+
   private Optional<Duration> timeLeft() {
     return request
         .timeout()
@@ -182,7 +203,7 @@ final class HttpServiceCall<T> {
 
   private HttpRequest requestTo(ServiceEntry instance) throws ConnectException {
     URI uri = request.uri();
-    HostAndPort address = HostAndPort.of(instance.address(), instance.instance().port());
+    HostAndPort address = addressOf(instance);
     String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
     HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true);
     try {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.pkitesting.X509Bundle;
 import io.paceline.testing.fakes.HttpCallerContract;
 import io.paceline.testing.fakes.ScriptedHttpServer;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -62,6 +63,20 @@ class DiscoveryHttpClientTest {
       assertThat(a.received().get(0).host()).isEqualTo("127.0.0.1:" + a.port());
       a.close();
       assertThat(http.send(get(ORDERS), BodyHandlers.ofString()).body()).isEqualTo("b");
+    }
+
+    @Test
+    void a_refused_call_names_the_service_and_the_instance() throws Exception {
+      ScriptedHttpServer a = instance("a");
+      String message = "could not connect to orders at 127.0.0.1:" + a.port();
+      a.close();
+      assertThatThrownBy(() -> http.send(get(ORDERS), BodyHandlers.ofString()))
+          .isInstanceOf(ConnectException.class)
+          .hasMessage(message);
+      assertThatThrownBy(() -> http.sendAsync(get(ORDERS), BodyHandlers.ofString()).join())
+          .cause()
+          .isInstanceOf(ConnectException.class)
+          .hasMessage(message);
     }
 
     @Test
