@@ -78,6 +78,12 @@ public abstract class HostAndPort {
   }
 
   private static HostAndPort split(String text, int defaultPort) {
+    if (text.contains("://")) {
+      throw invalid(text, "it must be HOST or HOST:PORT, not a URL");
+    }
+    if (text.contains(",")) {
+      throw invalid(text, "it must be HOST or HOST:PORT, not a list");
+    }
     int colon = text.indexOf(':');
     int end = text.length(); // of the host
     if (text.startsWith("[")) {

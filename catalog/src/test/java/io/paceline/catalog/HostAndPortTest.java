@@ -71,7 +71,9 @@ final class HostAndPortTest {
           a:-1            | port
           a:65536         | port
           10.0.0.1:99999  | port
-          http://a        | port
+          http://a        | not a URL
+          http://a:7946   | not a URL
+          a:1,b:2         | not a list
           8500            | a port alone is written :8500
           10.0.0.256      | not an IPv4 address
           10.0.0:1        | not an IPv4 address
