@@ -12,6 +12,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.concurrent.Unloading;
 import io.paceline.consul.Cluster;
@@ -177,7 +178,8 @@ public final class Paceline implements AutoCloseable {
    * The second step after {@link Builder#prepare}: starts multicast DNS, registers in Consul and
    * joins the seeds. It waits for none of them. If it fails, everything is shut down.
    *
-   * @throws IllegalStateException if it is started or closed already
+   * @throws IllegalStateException if it is started or closed already, or if the JVM is exiting and
+   *     {@link Builder#shutdownHook} is on
    */
   public synchronized void start() {
     if (!startable) {
@@ -325,11 +327,14 @@ public final class Paceline implements AutoCloseable {
    */
   @Override
   public void close() {
-    consul.ifPresent(ConsulIntegration::leave);
-    closeServers();
-    node.ifPresent(GossipNode::close);
-    parts.close();
-    release();
+    Interrupts.setAside(
+        () -> {
+          consul.ifPresent(ConsulIntegration::leave);
+          closeServers();
+          node.ifPresent(GossipNode::close);
+          parts.close();
+          release();
+        });
   }
 
   /**
@@ -338,10 +343,13 @@ public final class Paceline implements AutoCloseable {
    * it. Idempotent.
    */
   public void shutdown() {
-    closeServers();
-    parts.close();
-    node.ifPresent(GossipNode::shutdown);
-    release();
+    Interrupts.setAside(
+        () -> {
+          closeServers();
+          parts.close();
+          node.ifPresent(GossipNode::shutdown);
+          release();
+        });
   }
 
   private void closeServers() {
@@ -400,7 +408,7 @@ public final class Paceline implements AutoCloseable {
     /**
      * The members to join through, written as for the agent's {@code --join}. They are looked up
      * and tried in the background for as long as the member runs, and should include this member.
-     * Default: none; other members may join this one.
+     * One text may list several, with commas. Default: none; other members may join this one.
      *
      * <ul>
      *   <li>{@code HOST[:PORT]}: an address, or all addresses of a DNS name

@@ -5,7 +5,6 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.files.FollowedFile;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.host.Cidr;
-import io.paceline.seeds.SeedSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +61,7 @@ final class Variables {
     read("DC", value -> settings.datacenter = value);
     read("BIND", value -> settings.bind = value);
     read("ADVERTISE", value -> settings.advertise = value);
-    read("JOIN", value -> settings.seeds = List.of(value.split(SeedSyntax.SEPARATOR, -1)));
+    read("JOIN", value -> settings.seeds = List.of(value));
     read("KEY_FILE", value -> settings.keyFile(Path.of(value)));
     read("DATA_DIR", value -> settings.dataDirectory = Path.of(value));
     read("CLUSTER", value -> settings.gossip.add(gossip -> gossip.label(value)));

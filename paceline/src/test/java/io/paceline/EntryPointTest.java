@@ -1,5 +1,6 @@
 package io.paceline;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -14,10 +15,14 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -78,6 +85,64 @@ class EntryPointTest {
       assertThat(entry.uri("https").resolve("cart")).hasToString("https://[::1]:80/cart");
       assertThat(entry.socketAddress()).hasToString("/[0:0:0:0:0:0:0:1]:80");
     }
+  }
+
+  @Test
+  void await_ends_when_the_member_is_closed() throws IOException {
+    Paceline paceline = member().start();
+    ServiceChooser web = paceline.service("web");
+    FutureTask<ServiceEntry> waiting = new FutureTask<>(() -> web.await(Duration.ofHours(1)));
+    Thread caller = new Thread(waiting);
+    try (paceline) {
+      caller.start();
+      await().atMost(PATIENCE).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+    }
+    assertThatThrownBy(() -> waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasCauseInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void one_text_may_list_several_seeds() throws Exception {
+    try (Paceline owner = member().start();
+        Paceline caller =
+            member().join("127.0.0.1:1, 127.0.0.1:" + owner.node().address().getPort()).start()) {
+      await().atMost(PATIENCE).until(() -> isUp(caller, owner.name()));
+    }
+  }
+
+  @Test
+  void interrupted_thread_still_leaves_and_keeps_its_interrupt() throws Exception {
+    try (Paceline peer = member().start()) {
+      Paceline leaving =
+          member()
+              .join("127.0.0.1:" + peer.node().address().getPort())
+              .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
+              .start();
+      String name = leaving.name();
+      try (leaving) {
+        await().atMost(PATIENCE).until(() -> isUp(peer, name) && isUp(leaving, peer.name()));
+        Thread.currentThread().interrupt();
+      }
+
+      assertThat(Thread.interrupted()).isTrue();
+      await().atMost(PATIENCE).until(() -> !isUp(peer, name));
+      assertThat(peer.node().members()).extracting(Member::status).contains(MemberStatus.LEFT);
+    }
+  }
+
+  @Test
+  void ordinary_close_does_not_log_a_stale_catalog() throws IOException {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try (Paceline paceline = member().start()) {
+      paceline.register("web", 8080);
+    } finally {
+      System.setErr(original);
+    }
+    assertThat(log.toString(UTF_8))
+        .contains("registered service web")
+        .doesNotContain("left or stopped");
   }
 
   @Test

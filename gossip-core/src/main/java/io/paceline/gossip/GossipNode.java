@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.GossipCatalog;
@@ -486,9 +487,9 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * Drains and leaves as {@link #leave} does, then calls {@link #shutdown}. It blocks for a few
-   * seconds if there are peers: until an interrupt, and at most {@link GossipConfig#leaveTimeout}
-   * for each of the two steps. After a leave, a restarted node needs seeds to rejoin. Idempotent;
-   * listeners may call it.
+   * seconds if there are peers: until a new interrupt, and at most {@link
+   * GossipConfig#leaveTimeout} for each of the two steps. After a leave, a restarted node needs
+   * seeds to rejoin. Idempotent; listeners may call it.
    */
   @Override
   public void close() {
@@ -558,7 +559,7 @@ public final class GossipNode implements AutoCloseable {
     if (driver.isLoopThread()) {
       OwnedThreads.daemon("paceline-" + config.name() + "-closer", task).start();
     } else {
-      task.run();
+      Interrupts.setAside(task);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.SeedProvider;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -26,6 +27,7 @@ public final class SeedSyntax {
   /**
    * Sets the seeds and the providers of a builder. Nothing is resolved or run.
    *
+   * @param seeds each is a seed, or several with commas between them
    * @param custom further providers
    * @throws IllegalArgumentException if a seed is malformed
    */
@@ -33,7 +35,7 @@ public final class SeedSyntax {
       GossipConfig.Builder gossip, List<String> seeds, List<SeedProvider> custom) {
     List<String> hosts = new ArrayList<>();
     List<SeedProvider> providers = new ArrayList<>();
-    for (String seed : seeds.stream().distinct().toList()) {
+    for (String seed : split(seeds)) {
       if (seed.equals(MdnsSeeds.NAME)) {
         providers.add(new MdnsSeeds());
       } else if (hasPrefix(seed, SrvSeeds.PREFIX)) {
@@ -47,6 +49,14 @@ public final class SeedSyntax {
     }
     providers.addAll(custom);
     return gossip.seeds(hosts).seedProviders(providers);
+  }
+
+  private static List<String> split(List<String> lists) {
+    return lists.stream()
+        .flatMap(list -> Arrays.stream(list.split(SEPARATOR, -1)))
+        .map(String::strip)
+        .distinct()
+        .toList();
   }
 
   private static boolean hasPrefix(String seed, String prefix) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.paceline.Paceline;
+import io.paceline.concurrent.Interrupts;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;
@@ -340,10 +341,13 @@ public final class TestCluster implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (closed) {
-      return;
+    if (!closed) {
+      closed = true;
+      Interrupts.setAside(this::stopNodes);
     }
-    closed = true;
+  }
+
+  private void stopNodes() {
     for (TestNode node : nodes) {
       if (node.equals(application) && node.isRunning()) {
         node.resume();

@@ -52,6 +52,11 @@ public final class CatalogFreshness {
     return freshness.reason().equals(JOINING) || freshness.reason().equals(CATCHING_UP);
   }
 
+  /** Whether a member's catalog is stale only because the member was told to leave or stop. */
+  public static boolean isStopped(Freshness freshness) {
+    return freshness.reason().equals(STOPPED);
+  }
+
   void start(long nowNanos) {
     lastInputNanos = nowNanos;
   }

@@ -34,7 +34,7 @@ final class CatalogArrival {
 
   /** Readers see a snapshot with this freshness. */
   synchronized void onPublished(Freshness next) {
-    if (next.isStale() && !next.equals(freshness)) {
+    if (next.isStale() && !next.equals(freshness) && !CatalogFreshness.isStopped(next)) {
       LOG.info("the catalog is stale: {}", next.reason());
     } else if (next.isCurrent() && freshness.isStale()) {
       LOG.info("the catalog is current again");
