@@ -109,7 +109,8 @@ class BuiltInSeedsTest {
   @DisabledOnOs(OS.WINDOWS)
   void a_member_joins_the_addresses_that_a_command_prints() throws IOException {
     int port = start(Paceline.builder()).node().address().getPort();
-    awaitSize(start(Paceline.builder().join("exec:echo no/address 127.0.0.1:" + port)), 2);
+    String command = script("echo no/address $1") + " 127.0.0.1:" + port;
+    awaitSize(start(Paceline.builder().join("exec:" + command)), 2);
   }
 
   @Test
@@ -123,7 +124,7 @@ class BuiltInSeedsTest {
         .isThrownBy(() -> new CommandSeeds("/missing secret").seeds(SELF))
         .withMessageNotContaining("secret");
     assertThatIOException()
-        .isThrownBy(() -> new CommandSeeds("yes secret").seeds(SELF))
+        .isThrownBy(() -> new CommandSeeds(script("while :; do echo secret; done")).seeds(SELF))
         .withMessage("the command printed more than 262144 bytes");
   }
 
@@ -131,7 +132,7 @@ class BuiltInSeedsTest {
   @DisabledOnOs(OS.WINDOWS)
   void an_interrupt_kills_the_command() throws Exception {
     Path file = Files.createFile(directory.resolve("pid"));
-    var hanging = new CommandSeeds(script("echo $$ >" + file + "; exec sleep 600"));
+    var hanging = new CommandSeeds(script("echo $$ >" + file + "; while :; do :; done"));
     Thread caller = new Thread(new FutureTask<>(() -> hanging.seeds(SELF)));
     caller.start();
     await().atMost(PATIENCE).until(() -> Files.readString(file).endsWith("\n"));
