@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,16 +91,18 @@ public final class Paceline implements AutoCloseable {
   private final Optional<DnsServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
   private final Optional<Thread> shutdownHook;
+  private final Duration leaveTimeout;
   private final Map<String, ServiceChooser> choosers = new ConcurrentHashMap<>();
 
   private volatile Optional<MdnsBridge> mdns = Optional.empty();
   private boolean startable = true; // guarded by this
 
-  private Paceline(Settings.Resolved settings, boolean closesAtExit) throws IOException {
+  private Paceline(Settings.Resolved settings, boolean leavesAtExit) throws IOException {
     datacenter = settings.datacenter();
     mdnsConfig = settings.mdns();
+    leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
-        closesAtExit ? Optional.of(new Thread(this::close, "paceline-exit")) : Optional.empty();
+        leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
     node = bindGossip(settings);
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
@@ -352,6 +355,22 @@ public final class Paceline implements AutoCloseable {
         });
   }
 
+  /**
+   * The application's own hooks run at the same time and may still make calls, so lookups go on.
+   */
+  void onExit() {
+    consul.ifPresent(ConsulIntegration::leave);
+    closeServers();
+    if (!leaveTimeout.isZero()) {
+      node()
+          .catalog()
+          .drainAll()
+          .thenCompose(drained -> SharedThreads.completeAfter(leaveTimeout, node().leave(), null))
+          .exceptionally(closedAlready -> null)
+          .join();
+    }
+  }
+
   private void closeServers() {
     synchronized (this) {
       startable = false;
@@ -571,9 +590,10 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Whether the JVM calls {@link Paceline#close} when it exits, for instance after SIGTERM. The
-     * hook is removed by the close. Turn it off if a framework closes its components in order:
-     * hooks run concurrently, and a closed {@code Paceline} rejects lookups. Default: true.
+     * Whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance after
+     * SIGTERM. The exit waits as long as a close would. The DNS servers stop, but lookups in Java
+     * work until the end. The hook is removed by the close. Turn it off if a framework closes its
+     * components in order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
       settings.shutdownHook = value;

@@ -170,6 +170,29 @@ class EntryPointTest {
   }
 
   @Test
+  void lookups_work_after_the_shutdown_hook_has_left() throws Exception {
+    try (Paceline billing = member().start();
+        Paceline orders =
+            member()
+                .join("127.0.0.1:" + billing.node().address().getPort())
+                .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
+                .start()) {
+      billing.register("billing", 80);
+      ServiceChooser chooser = orders.service("billing");
+      assertThat(chooser.await(PATIENCE).instance().port()).isEqualTo(80);
+
+      orders.onExit();
+
+      assertThat(chooser.choose()).isPresent();
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  billing.node().member(orders.name()).orElseThrow().status() == MemberStatus.LEFT);
+    }
+  }
+
+  @Test
   void lookups_work_until_the_drain_of_the_close_has_ended() throws Exception {
     try (Paceline caller = member().start()) {
       Paceline closing =
