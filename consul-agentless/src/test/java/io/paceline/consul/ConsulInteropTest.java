@@ -283,6 +283,14 @@ class ConsulInteropTest {
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
         ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
+      await() // or the first full state would have the instance already
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  events.stream()
+                      .anyMatch(
+                          event ->
+                              event instanceof CatalogEvent.Current all && all.view().isAbsent()));
       get(registration.register(service("a")));
       awaitEvent(events, CatalogEvent.Registered.class, CatalogEvent.Registered::entry, 8080);
       get(registration.register(service("a").toBuilder().port(81).build()));
