@@ -3,14 +3,10 @@ package io.paceline.spring;
 import feign.Client;
 import feign.Request;
 import feign.Response;
-import feign.Util;
 import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
 import java.net.URI;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancedRetryFactory;
@@ -80,29 +76,24 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
         new HttpAttempts.Exchange<>() {
           @Override
           public Response send(ServiceInstance instance) throws IOException {
-            return transport.execute(to(instance, withPostBody(request)), options);
+            return transport.execute(to(instance, request), options);
           }
 
           @Override
           public CallOutcome outcome(Response response) {
             return CallOutcome.ofHttpStatus(response.status());
           }
-        });
-  }
 
-  /**
-   * {@code HttpURLConnection}, Feign's default, silently repeats a POST that has no body to stream
-   * if its connection breaks (JDK-6382788). At a killed instance that ends in a connect failure, so
-   * a request that has arrived would look unsent. An empty body is streamed.
-   */
-  private static Request withPostBody(Request request) {
-    if (request.httpMethod() != Request.HttpMethod.POST || request.body() != null) {
-      return request;
-    }
-    Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
-    headers.put(Util.CONTENT_LENGTH, List.of("0"));
-    return Request.create(
-        request.httpMethod(), request.url(), headers, new byte[0], null, request.requestTemplate());
+          /**
+           * {@code HttpURLConnection}, Feign's default, silently repeats a POST that has no body to
+           * stream if its connection breaks (JDK-6382788). At a killed instance that ends in a
+           * connect failure, although the request has arrived.
+           */
+          @Override
+          public boolean mayRetry() {
+            return request.httpMethod() != Request.HttpMethod.POST || request.length() > 0;
+          }
+        });
   }
 
   private Request to(ServiceInstance instance, Request request) {

@@ -20,6 +20,11 @@ final class HttpAttempts {
     T send(ServiceInstance instance) throws IOException;
 
     CallOutcome outcome(T response) throws IOException;
+
+    /** False if a connect failure does not prove that the request was never sent. */
+    default boolean mayRetry() {
+      return true;
+    }
   }
 
   private HttpAttempts() {}
@@ -37,6 +42,9 @@ final class HttpAttempts {
         return response;
       } catch (IOException e) {
         attempt.end(Thread.currentThread().isInterrupted() ? CallOutcome.CANCELLED : outcome(e));
+        if (!exchange.mayRetry()) {
+          throw e;
+        }
         attempt = attempt.retry().orElseThrow(() -> e);
       } catch (RuntimeException | Error e) {
         attempt.close();
