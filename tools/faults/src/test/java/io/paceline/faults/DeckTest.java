@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DeckTest {
-  private static final Set<Fault> FOUR = EnumSet.range(Fault.KILL, Fault.REBOOT);
+  private static final Set<Fault> FOUR =
+      EnumSet.of(Fault.KILL, Fault.LEAVE, Fault.PAUSE, Fault.CUT);
 
   private static List<Fault> draw(int count, long seed, boolean fromBottom) {
     return Stream.generate(new Deck(FOUR, seed, fromBottom)::draw).limit(count).toList();
