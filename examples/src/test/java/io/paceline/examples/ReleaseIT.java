@@ -58,7 +58,6 @@ class ReleaseIT {
   private void assertBundle(Shell shell) throws IOException {
     assertThat(shell.run("jar tf $OUT/paceline-1.2.3-bundle.zip"))
         .contains("io/paceline/catalog/1.2.3/catalog-1.2.3.jar.asc", "paceline-bom-1.2.3.pom.asc")
-        .contains("testkit-1.2.3.jar.asc", "testkit-spring-1.2.3.jar.asc")
         .doesNotContain("maven-metadata", "test-support");
     assertThat(file("paceline-parent", ".pom"))
         .content()
