@@ -158,8 +158,7 @@ final class CrashReports {
         ping.sendUdp();
         ping.timeoutAt(nowNanos + stepNanos(), this::step);
       } else {
-        failed = true;
-        ping.end();
+        failed = true; // the ping stays open: a late ack still disproves the crash
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
         core.suspicionHistory.add(
             member.name(),

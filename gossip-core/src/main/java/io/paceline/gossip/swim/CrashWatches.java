@@ -60,7 +60,7 @@ final class CrashWatches {
   }
 
   /** Opens and closes watches to match the ring; once per input, which may add many members. */
-  void reconcile() {
+  void reconcile(long nowNanos) {
     if (!changed) {
       return;
     }
@@ -75,7 +75,7 @@ final class CrashWatches {
     for (Map.Entry<String, PeerAddress> one : wanted.entrySet()) {
       Watch watch = new Watch(one.getKey(), one.getValue());
       watches.put(watch.member, watch);
-      watch.open();
+      watch.open(nowNanos);
     }
   }
 
@@ -104,7 +104,7 @@ final class CrashWatches {
       this.address = address;
     }
 
-    void open() {
+    void open(long nowNanos) {
       close();
       PendingPing opened = pings.addWatch(member, address);
       ping = opened;
@@ -112,6 +112,7 @@ final class CrashWatches {
       opened.whenAcked(
           (now, from, ack) -> {
             if (from == null) {
+              core.roundTrips.addUpperBound((now - nowNanos) / 2); // the handshake, and the ping
               onAck(now, opened);
             }
           });
@@ -129,13 +130,13 @@ final class CrashWatches {
       ackedNanos = nowNanos;
       opened.keepStream();
       long lifeNanos = RENEWAL_NANOS - core.random.nextLong(RENEWAL_JITTER_NANOS);
-      opened.timeoutAt(nowNanos + lifeNanos, now -> onRenewal());
+      opened.timeoutAt(nowNanos + lifeNanos, this::onRenewal);
       core.counters.increment(SwimCounter.WATCHES_OPENED);
     }
 
-    private void onRenewal() {
+    private void onRenewal(long nowNanos) {
       backoffNanos = 0;
-      open();
+      open(nowNanos);
     }
 
     /** A connection that was never acked is no evidence: a firewall may refuse it. */
@@ -145,7 +146,7 @@ final class CrashWatches {
       long firstNanos = core.config.gossip().interval().toNanos();
       backoffNanos =
           Math.min(RENEWAL_NANOS, Math.max(firstNanos, wasStable ? 0 : 2 * backoffNanos));
-      opened.timeoutAt(nowNanos + backoffNanos, now -> open());
+      opened.timeoutAt(nowNanos + backoffNanos, this::open);
       if (sinceNanos != null) {
         core.counters.increment(SwimCounter.WATCHES_BROKEN);
         onBroken.accept(member, nowNanos);

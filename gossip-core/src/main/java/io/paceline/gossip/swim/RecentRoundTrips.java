@@ -1,21 +1,37 @@
 package io.paceline.gossip.swim;
 
+import java.time.Duration;
 import java.util.Arrays;
 
-/** The round trips of the last probes, to any peers. Not thread-safe. */
+/**
+ * The round trips of the last probes, to any peers. The first sample is an estimate, because a new
+ * member has not probed yet, and its first probe also measures class loading, up to 85 ms. Not
+ * thread-safe.
+ */
 final class RecentRoundTrips {
   private static final int SAMPLES = 9;
 
   private final long[] nanos = new long[SAMPLES];
 
-  /** It begins with a sample of 0: the first probe also measures class loading, up to 85 ms. */
   private long added = 1;
+
+  /** Until something is measured, the network counts as slow: a tenth of the probe timeout. */
+  RecentRoundTrips(Duration probeTimeout) {
+    nanos[0] = probeTimeout.toNanos() / 10;
+  }
+
+  /** Lowers the estimate, while it is among the samples, to a round trip that took at most this. */
+  void addUpperBound(long roundTripNanos) {
+    if (added <= SAMPLES) {
+      nanos[0] = Math.min(nanos[0], roundTripNanos);
+    }
+  }
 
   void add(long roundTripNanos) {
     nanos[(int) (added++ % SAMPLES)] = roundTripNanos;
   }
 
-  /** The lower median; 0 until there are two samples. */
+  /** The lower median. */
   long medianNanos() {
     long[] sorted = Arrays.copyOf(nanos, (int) Math.min(added, SAMPLES));
     Arrays.sort(sorted);

@@ -22,7 +22,7 @@ final class SwimCore {
   final LocalHealth health;
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
-  final RecentRoundTrips roundTrips = new RecentRoundTrips();
+  final RecentRoundTrips roundTrips;
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofSeconds(10));
 
@@ -36,6 +36,7 @@ final class SwimCore {
       AdmissionPolicy admission) {
     this.localName = localName;
     this.config = config;
+    this.roundTrips = new RecentRoundTrips(config.probe().timeout());
     this.random = random;
     this.sizer = sizer;
     this.out = out;

@@ -212,7 +212,7 @@ public final class SwimProtocol implements SwimView {
    * that it has queued.
    */
   public void afterInput(long nowNanos) {
-    watches.reconcile();
+    watches.reconcile(nowNanos);
     gossip.arm(nowNanos);
     pushPulls.arm(nowNanos);
   }

@@ -22,7 +22,13 @@ class CrashReportsTest {
   private final TestEngine a = new TestEngine();
 
   @BeforeEach
-  void join() {
+  void joinOverAFastNetwork() {
+    join(a);
+    a.out.opened.stream().filter(one -> one.to().equals(C)).toList().forEach(this::ack);
+    a.out.kept.clear();
+  }
+
+  private static void join(TestEngine a) {
     a.delegate.watches = true;
     a.swim.updateMeta(0, Bytes.EMPTY); // puts the local member on the ring
     a.knows("b", "c", "d").pass(1);
@@ -123,6 +129,28 @@ class CrashReportsTest {
     a.pass(1);
     assertThat(a.member("b").crashed()).isTrue();
     assertThat(reportsSent()).extracting(Suspect::from).containsExactly("c", "d");
+  }
+
+  @Test
+  void an_ack_after_the_check_has_failed_still_disproves_the_crash() {
+    breakWatch();
+    a.pass(60);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    ack(lastToB(false));
+    report(1, "c");
+    assertThat(a.member("b").crashed()).isFalse();
+  }
+
+  @Test
+  void a_member_that_has_measured_no_round_trip_waits_for_the_whole_probe_timeout() {
+    TestEngine fresh = new TestEngine();
+    join(fresh);
+    fresh.receive(C, new Suspect(1, "b", "c", true));
+    fresh.receive(D, new Suspect(1, "b", "d", true));
+    fresh.pass(499);
+    assertThat(fresh.member("b").crashed()).isFalse();
+    fresh.pass(1);
+    assertThat(fresh.member("b").crashed()).isTrue();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Forger;
+import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -170,6 +171,22 @@ final class CrashEvidenceTest {
     Scenario scenario = cluster(4).cut("c", "b").cut("c", "a");
     node(scenario, "c").resetWatches();
     expectAtAll(scenario.hold(ofMillis(300)), "a", "b");
+  }
+
+  @Test
+  void resets_on_a_slow_network_suspect_no_member_before_the_first_probes() {
+    NetworkOptions slow = NetworkOptions.calm().withDelay(ofMillis(30), ofMillis(1));
+    Simulation simulation = ConvergedStart.cluster(1, SimulationOptions.lan().withNetwork(slow), 6);
+    simulation.watch(
+        new Checker() {
+          @Override
+          public void onMembership(VirtualNode node, MembershipEvent event) {
+            assertThat(event.member().suspect()).isFalse();
+          }
+        });
+    simulation.run(ofMillis(500));
+    assertThat(simulation.node("n0").resetWatches()).isEqualTo(6);
+    simulation.run(ofSeconds(2));
   }
 
   @Test
