@@ -26,7 +26,8 @@ import java.util.jar.JarFile;
  */
 public final class Linkage {
   /** The JDK, Paceline, optional dependencies, and annotations for the compiler. */
-  private static final String UNCHECKED = "(\\[|java/|io/paceline/|com/sun/jna/|io/micrometer/|com/google/auto/value/).*";
+  private static final String UNCHECKED =
+      "(\\[|java/|io/paceline/|com/sun/jna/|io/micrometer/|com/google/auto/value/).*";
 
   /** Constant pool tags (JVMS section 4.4). */
   private static final int UTF8 = 1,

@@ -15,7 +15,8 @@ final class DnsArchitectureTest {
   static final ArchRule onlyBrowsingUsesJmdns =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter|DnsLibraries)(\\$.*)?")
+          .haveNameNotMatching(
+              ".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter|DnsLibraries)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.jmdns..");

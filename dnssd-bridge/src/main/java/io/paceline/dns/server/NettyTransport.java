@@ -87,7 +87,9 @@ public record NettyTransport(
 
   @SuppressWarnings("deprecation") // Netty 4.1 has only this group
   private static EventLoop nioLoop(ThreadFactory threads) {
-    return IS_NETTY_4_2 ? TicklessEventLoop.nio(threads) : loopOf(new NioEventLoopGroup(1, threads));
+    return IS_NETTY_4_2
+        ? TicklessEventLoop.nio(threads)
+        : loopOf(new NioEventLoopGroup(1, threads));
   }
 
   /** By way of the interface: in the classes, {@code next} returns a type that Netty 4.1 lacks. */
