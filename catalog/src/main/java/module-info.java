@@ -44,6 +44,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.concurrent to
+      io.paceline.kubernetes,
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
@@ -53,6 +54,7 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.testkit;
   exports io.paceline.files to
+      io.paceline.kubernetes,
       io.paceline,
       io.paceline.gossip,
       io.paceline.sidecar,
@@ -66,12 +68,14 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.ratelimit to
+      io.paceline.kubernetes,
       io.paceline.sidecar,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.kubernetes,
       io.paceline.probes,
       io.paceline.resolver,
       io.paceline.tls,
