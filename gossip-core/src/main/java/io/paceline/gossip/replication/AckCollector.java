@@ -124,7 +124,7 @@ final class AckCollector {
 
   /**
    * A suspect is asked, but not waited for: one crash would delay every stop in the cluster. The
-   * same holds for a member that has announced its restart, which nobody suspects meanwhile.
+   * same holds for a member that has announced its restart, which no peer suspects meanwhile.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
     return peer.suspicion() == Suspicion.NONE
