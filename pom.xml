@@ -630,7 +630,7 @@
     </profile>
 
     <profile>
-      <!-- Compares the libraries' exported packages with the release that -Dpaceline.latestRelease names (docs/api.md). -->
+      <!-- Compares the libraries' exported packages with the release that -Dpaceline.latestRelease names (docs/reference/api-stability.md). -->
       <id>api-compatibility</id>
       <activation>
         <property>

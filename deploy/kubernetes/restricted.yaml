@@ -1,5 +1,5 @@
 # An agent on each node, without a folder on the node. It passes Pod Security "restricted".
-# Rendered by deploy/helm/render; do not edit. docs/kubernetes.md shows how to create the secrets and to name the image.
+# Rendered by deploy/helm/render; do not edit. docs/how-to/operate-in-kubernetes.md shows how to create the secrets and to name the image.
 ---
 # Some clusters, such as GKE's, admit a system priority outside kube-system only under a quota.
 apiVersion: v1

@@ -1,5 +1,5 @@
 # What sidecars need without the DaemonSet.
-# Rendered by deploy/helm/render; do not edit. docs/kubernetes.md shows how to create the secrets and to name the image.
+# Rendered by deploy/helm/render; do not edit. docs/how-to/operate-in-kubernetes.md shows how to create the secrets and to name the image.
 ---
 # A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
 apiVersion: v1

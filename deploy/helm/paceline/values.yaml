@@ -1,4 +1,4 @@
-# docs/kubernetes.md is the guide. values.schema.json rejects unknown keys.
+# docs/how-to/operate-in-kubernetes.md is the guide. values.schema.json rejects unknown keys.
 
 # Required: the name and tag under which you pushed the image of deploy/docker/Dockerfile.
 image: ""

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of docs/dns-clients.md. */
+/**
+ * Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of
+ * docs/how-to/configure-dns-clients.md.
+ */
 @Interop
 class DocumentedClientsInteropTest {
   private static final String FIRST = "127.0.0.2";
@@ -180,7 +183,7 @@ class DocumentedClientsInteropTest {
   private String example(String heading) throws IOException {
     Matcher block =
         Pattern.compile("(?s)## " + heading + "\n.*?```\\w*\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/dns-clients.md")));
+            .matcher(Files.readString(Path.of("../docs/how-to/configure-dns-clients.md")));
     assertThat(block.find()).as(heading).isTrue();
     return block.group(1).replace("8600", Integer.toString(dnsPort));
   }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Paceline behind the forwarders that hosts have, set up as {@code docs/dns.md} says. One service
- * has 500 instances.
+ * Paceline behind the forwarders that hosts have, set up as {@code docs/reference/dns.md} says. One
+ * service has 500 instances.
  */
 @Interop
 class ForwarderTest {

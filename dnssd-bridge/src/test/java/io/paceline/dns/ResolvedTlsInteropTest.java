@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** systemd-resolved in its strict mode of DNS over TLS, set up as {@code docs/dns.md} says. */
+/**
+ * systemd-resolved in its strict mode of DNS over TLS, set up as {@code docs/reference/dns.md}
+ * says.
+ */
 @Interop
 class ResolvedTlsInteropTest {
   @Test

@@ -54,7 +54,7 @@ class ReadmeTest {
             .forEach(readmes::add);
       }
     }
-    try (Stream<Path> guides = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> guides = Files.walk(ROOT.resolve("docs"))) {
       guides.filter(guide -> guide.toString().endsWith(".md")).forEach(readmes::add);
     }
     return readmes;

@@ -12,7 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The transcript of docs/dns-update.md is what its script prints. Needs root. */
+/**
+ * The transcript of docs/how-to/register-by-dns-update.md is what its script prints. Needs root.
+ */
 @Interop
 class RegisterByDnsIT {
   @TempDir Path directory;
@@ -35,7 +37,7 @@ class RegisterByDnsIT {
     try (Shell shell = new Shell(directory, Map.of())) {
       String transcript = shell.run("examples/register-by-dns");
 
-      assertThat(Files.readString(Shell.ROOT.resolve("docs/dns-update.md")))
+      assertThat(Files.readString(Shell.ROOT.resolve("docs/how-to/register-by-dns-update.md")))
           .contains("```console\n" + transcript + "```");
     }
   }

@@ -421,7 +421,7 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * This node's metrics, described in {@code docs/metrics.md}. For Micrometer, use {@link
+   * This node's metrics, described in {@code docs/reference/metrics.md}. For Micrometer, use {@link
    * GossipMeters}.
    */
   public CompletableFuture<List<Metric>> metrics() {

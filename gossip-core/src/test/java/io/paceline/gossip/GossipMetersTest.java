@@ -185,7 +185,7 @@ final class GossipMetersTest {
 
   @Test
   void every_metric_is_explained() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "metrics.md"));
+    String page = Files.readString(Path.of("../docs/reference/metrics.md"));
     GossipNode a = start("a");
     assertThat(a.metrics().join())
         .extracting(Metric::name)

@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** grpc-java without this adapter: its own DNS resolver, as docs/dns-clients.md describes it. */
+/**
+ * grpc-java without this adapter: its own DNS resolver, as docs/how-to/configure-dns-clients.md
+ * describes it.
+ */
 @Interop
 class DnsResolverInteropTest {
   private static final List<String> INSTANCES = List.of("127.0.0.2", "127.0.0.3");

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One metric of a node; {@code docs/metrics.md} lists them. Immutable. */
+/** One metric of a node; {@code docs/reference/metrics.md} lists them. Immutable. */
 public final class Metric {
   private final String name;
   private final Map<String, String> tags;

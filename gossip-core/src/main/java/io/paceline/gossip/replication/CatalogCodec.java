@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catalog messages to bytes and back; docs/wire.md shows them.
+ * Catalog messages to bytes and back; docs/reference/wire.md shows them.
  *
  * <pre>{@code
  * +------+---------+------+---------------------------+

@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A service instance as a msgpack map with keys of one letter; see docs/wire.md. Parts that have
- * their default value are left out. The node and the id are not in it: they come from the enclosing
- * log, unless it is an external node. Unknown keys are skipped, and survive because a replica keeps
- * and passes on the bytes that it got.
+ * A service instance as a msgpack map with keys of one letter; see docs/reference/wire.md. Parts
+ * that have their default value are left out. The node and the id are not in it: they come from the
+ * enclosing log, unless it is an external node. Unknown keys are skipped, and survive because a
+ * replica keeps and passes on the bytes that it got.
  */
 public final class RecordCodec {
   private static final FieldNames FIELDS =

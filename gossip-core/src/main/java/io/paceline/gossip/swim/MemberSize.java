@@ -5,7 +5,7 @@ import io.paceline.memory.HeapSize;
 
 /** Estimates the heap that a member takes in all layers, before its tags are decoded. */
 public final class MemberSize {
-  /** Measured with 10,000 members that share their tags; see docs/scale.md. */
+  /** Measured with 10,000 members that share their tags; see docs/explanation/scale.md. */
   private static final int MEMBER = 700;
 
   private static final int FIXMAP = 0x80;

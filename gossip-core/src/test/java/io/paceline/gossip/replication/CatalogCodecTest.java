@@ -169,7 +169,7 @@ class CatalogCodecTest {
     }
   }
 
-  /** The example of docs/wire.md, byte by byte. */
+  /** The example of docs/reference/wire.md, byte by byte. */
   @Test
   void the_documented_example_is_what_is_sent() throws WireFormatException {
     ServiceInstance web =

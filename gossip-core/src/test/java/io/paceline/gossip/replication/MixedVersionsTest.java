@@ -18,8 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members of this version and of a later one in one cluster. The later one does all that
- * docs/wire.md lets it do: its tag says so, its messages and records have fields that this version
- * does not know, and those that know its tag get messages that this version has no kind for.
+ * docs/reference/wire.md lets it do: its tag says so, its messages and records have fields that
+ * this version does not know, and those that know its tag get messages that this version has no
+ * kind for.
  */
 class MixedVersionsTest {
   private static final int LATER = CatalogProtocol.VERSION + 1;

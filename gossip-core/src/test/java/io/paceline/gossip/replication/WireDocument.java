@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the examples of docs/wire.md, so that the document cannot fall behind the code. */
+/**
+ * Reads the examples of docs/reference/wire.md, so that the document cannot fall behind the code.
+ */
 final class WireDocument {
   private WireDocument() {}
 
@@ -19,7 +21,7 @@ final class WireDocument {
   }
 
   private static String fencedBlock(String name) {
-    String text = read(Path.of("..", "docs", "wire.md"));
+    String text = read(Path.of("../docs/reference/wire.md"));
     int marker = text.indexOf("<!-- example: " + name + " -->");
     int start = text.indexOf('\n', text.indexOf("```", marker)) + 1;
     return text.substring(start, text.indexOf("```", start));

@@ -255,7 +255,7 @@ public final class Agent implements AutoCloseable {
         .age();
   }
 
-  /** They are listed in {@code docs/metrics.md}. */
+  /** They are listed in {@code docs/reference/metrics.md}. */
   private static void addMetrics(ConsulIntegration consul, List<Metric> metrics) {
     metrics.add(metric("requests", Map.of(), Metric.Kind.COUNTER, consul.servers().requests()));
     consul

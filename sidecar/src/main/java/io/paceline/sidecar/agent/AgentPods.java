@@ -41,7 +41,7 @@ final class AgentPods implements AutoCloseable {
     }
   }
 
-  /** They are listed in {@code docs/metrics.md}. */
+  /** They are listed in {@code docs/reference/metrics.md}. */
   List<Metric> metrics() {
     if (pods == null) {
       return List.of();

@@ -5,7 +5,7 @@ import io.paceline.gossip.cluster.Metric;
 import java.util.List;
 import java.util.Map;
 
-/** The counters of the DNS server as metrics; {@code docs/metrics.md} lists them. */
+/** The counters of the DNS server as metrics; {@code docs/reference/metrics.md} lists them. */
 final class DnsMetrics {
   private DnsMetrics() {}
 

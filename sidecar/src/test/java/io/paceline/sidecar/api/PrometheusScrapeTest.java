@@ -18,7 +18,7 @@ class PrometheusScrapeTest {
             Metric.of("x.trip", Map.of(), Kind.SUM_NANOS, 2_500_000_001L));
     assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())
         .containsExactly(
-            "# HELP x_trip_seconds x.trip, explained in docs/metrics.md",
+            "# HELP x_trip_seconds x.trip, explained in docs/reference/metrics.md",
             "# TYPE x_trip_seconds histogram",
             "x_trip_seconds_bucket{node=\"n\",le=\"0.25\"} 1",
             "x_trip_seconds_bucket{node=\"n\",le=\"+Inf\"} 3",

@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/datacenters.md with the packaged jar, one agent for each datacenter.
+ * Runs the commands of docs/how-to/link-datacenters.md with the packaged jar, one agent for each
+ * datacenter.
  */
 @Interop
 class DatacenterGuideIT {
-  private static final Path GUIDE = Path.of("..", "docs", "datacenters.md");
+  private static final Path GUIDE = Path.of("../docs/how-to/link-datacenters.md");
 
   @TempDir Path directory;
 

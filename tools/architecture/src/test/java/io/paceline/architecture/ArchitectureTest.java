@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Compares docs/ARCHITECTURE.md and docs/api.md with the compiled classes of all modules. */
+/**
+ * Compares docs/ARCHITECTURE.md and docs/reference/api-stability.md with the compiled classes of
+ * all modules.
+ */
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String NOT_SHIPPED = "tools|test-support|examples";
@@ -120,7 +123,9 @@ class ArchitectureTest {
   @Test
   void the_documented_api_is_what_the_modules_export() throws IOException {
     assertThat(
-            find("(?m)^\\|.*\\| `(io\\.paceline[\\w.]*)` \\|[^|]*\\|$", "docs/api.md")
+            find(
+                    "(?m)^\\|.*\\| `(io\\.paceline[\\w.]*)` \\|[^|]*\\|$",
+                    "docs/reference/api-stability.md")
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(exportedPackages());
   }

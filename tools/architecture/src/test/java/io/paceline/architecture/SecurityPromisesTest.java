@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares docs/security.md with security-promises.txt, and that table with the test sources. A
- * program cannot tell a promise from advice, so every sentence and table row of the page needs a
- * row. Whether a test proves its promise is for a reviewer to judge.
+ * Compares docs/explanation/security.md with security-promises.txt, and that table with the test
+ * sources. A program cannot tell a promise from advice, so every sentence and table row of the page
+ * needs a row. Whether a test proves its promise is for a reviewer to judge.
  */
 class SecurityPromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -65,7 +65,7 @@ class SecurityPromisesTest {
   /** The sentences and table rows, without headings, code blocks, links and emphasis. */
   private static Stream<String> statements() throws IOException {
     String text =
-        String.join("\n", Files.readAllLines(ROOT.resolve("docs/security.md")))
+        String.join("\n", Files.readAllLines(ROOT.resolve("docs/explanation/security.md")))
             .replaceAll("(?m)^(#| {4}|\\|.*\\n\\|---).*", "")
             .replaceAll("\\[([^\\]]*)\\]\\([^)]*\\)", "$1")
             .replace("**", "");

@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
 /** One run: start, settle, inject faults, heal, and judge the history. */
 @Command(
     name = "tools/faults/run",
-    description = "Runs all features under random faults, and checks docs/guarantees.md.",
+    description =
+        "Runs all features under random faults, and checks docs/explanation/guarantees.md.",
     sortOptions = false)
 public final class FaultInjection implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(1);

@@ -26,8 +26,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of links to bytes and back: a type, then the fields as msgpack values (docs/wire.md).
- * Unknown types and trailing fields are ignored, so that later releases can add both.
+ * Messages of links to bytes and back: a type, then the fields as msgpack values
+ * (docs/reference/wire.md). Unknown types and trailing fields are ignored, so that later releases
+ * can add both.
  */
 final class WanCodec {
   private static final int HELLO = 1;

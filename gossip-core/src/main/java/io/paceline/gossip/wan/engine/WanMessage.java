@@ -5,7 +5,7 @@ import io.paceline.catalog.HostAndPort;
 import java.util.List;
 import java.util.Map;
 
-/** A message on a link; docs/wire.md has the bytes. */
+/** A message on a link; docs/reference/wire.md has the bytes. */
 sealed interface WanMessage {
   /**
    * The first message of each side.

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * are owners, while broadcasts and digests run among the replicas only.
  */
 final class VirtualMembers {
-  /** The kind of a message, its third byte; see docs/wire.md. */
+  /** The kind of a message, its third byte; see docs/reference/wire.md. */
   static final int DIGEST = 1;
 
   /** The first of the two kinds that carry records. */

@@ -1,6 +1,9 @@
 package io.paceline.faults.check;
 
-/** The numbers of docs/guarantees.md, which explains each. They hold for the profile lan. */
+/**
+ * The numbers of docs/explanation/guarantees.md, which explains each. They hold for the profile
+ * lan.
+ */
 public final class Bounds {
   /** Until a member has declared a silent peer dead, or has noticed that it is cut off itself. */
   static final long DETECTION_MILLIS = 15_000;

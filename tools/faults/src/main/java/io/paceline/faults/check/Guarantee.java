@@ -1,6 +1,6 @@
 package io.paceline.faults.check;
 
-/** One promise of docs/guarantees.md. {@link Verdict#of} lists all. */
+/** One promise of docs/explanation/guarantees.md. {@link Verdict#of} lists all. */
 public interface Guarantee {
   /** The promise in a few words. */
   String name();

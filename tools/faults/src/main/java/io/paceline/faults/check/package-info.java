@@ -1,4 +1,4 @@
-/** The guarantees of docs/guarantees.md, as pure functions of a recorded history. */
+/** The guarantees of docs/explanation/guarantees.md, as pure functions of a recorded history. */
 @NullMarked
 package io.paceline.faults.check;
 

@@ -10,7 +10,10 @@ import java.util.Queue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The blocks of commands in docs/kubernetes.md. Each is handed out once. Thread-safe. */
+/**
+ * The blocks of commands in docs/how-to/operate-in-kubernetes.md. Each is handed out once.
+ * Thread-safe.
+ */
 final class KubernetesGuide {
   private static final Pattern HEADING_OR_BLOCK =
       Pattern.compile("^## ([^\n]+)|^```sh\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -18,7 +21,8 @@ final class KubernetesGuide {
   private final Map<String, Queue<String>> blocks = new LinkedHashMap<>();
 
   KubernetesGuide() throws IOException {
-    String text = Files.readString(LocalKubernetes.PROJECT.resolve("docs/kubernetes.md"));
+    String text =
+        Files.readString(LocalKubernetes.PROJECT.resolve("docs/how-to/operate-in-kubernetes.md"));
     Queue<String> section = new ArrayDeque<>();
     for (Matcher found = HEADING_OR_BLOCK.matcher(text); found.find(); ) {
       if (found.group(1) != null) {

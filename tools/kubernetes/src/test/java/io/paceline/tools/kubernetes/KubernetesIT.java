@@ -29,9 +29,9 @@ import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/kubernetes.md in a real cluster, while callers look up and call a
- * service. It is one test, because each section of the guide builds on those before it. It prints
- * the times that it measures, and asserts none. README.md has its options.
+ * Runs the commands of docs/how-to/operate-in-kubernetes.md in a real cluster, while callers look
+ * up and call a service. It is one test, because each section of the guide builds on those before
+ * it. It prints the times that it measures, and asserts none. README.md has its options.
  */
 @Interop
 @DisabledIfEnvironmentVariable(named = "NO_KUBERNETES", matches = ".+")

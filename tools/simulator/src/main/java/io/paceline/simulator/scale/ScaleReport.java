@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The command {@code scale}: measures clusters of several sizes, one after the other, for the
- * tables and charts of docs/scale.md. Not thread-safe.
+ * tables and charts of docs/explanation/scale.md. Not thread-safe.
  */
 public final class ScaleReport {
   /** The smallest cluster. Churn replaces a smaller one faster than its changes converge. */

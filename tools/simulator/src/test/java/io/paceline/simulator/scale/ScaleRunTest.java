@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Guards the times and the traffic that docs/scale.md reports for clusters without churn. */
+/**
+ * Guards the times and the traffic that docs/explanation/scale.md reports for clusters without
+ * churn.
+ */
 class ScaleRunTest {
   @ParameterizedTest
   @CsvSource(
