@@ -1,0 +1,85 @@
+package io.paceline.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The fenced code blocks of a documentation page, for tests that run what the page shows.
+ * Immutable.
+ */
+public final class MarkdownPage {
+  private static final Pattern HEADING_OR_BLOCK =
+      Pattern.compile(
+          "^#+ (?<heading>[^\n]+)|^(?<indent> *)```(?<language>\\S*)\n(?<text>.*?)^\\k<indent>```$",
+          Pattern.MULTILINE | Pattern.DOTALL);
+
+  private final String name;
+  private final List<Block> blocks = new ArrayList<>();
+
+  /**
+   * A fenced block.
+   *
+   * @param heading the nearest heading above it, of any level, without the {@code #} signs
+   * @param text its lines, each with a line feed and without the indentation of the fence
+   */
+  public record Block(String heading, String language, String text) {}
+
+  MarkdownPage(String name, String markdown) {
+    this.name = name;
+    String heading = "";
+    for (Matcher found = HEADING_OR_BLOCK.matcher(markdown); found.find(); ) {
+      if (found.group("heading") != null) {
+        heading = found.group("heading");
+      } else {
+        String text = found.group("text").indent(-found.group("indent").length());
+        blocks.add(new Block(heading, found.group("language"), text));
+      }
+    }
+  }
+
+  /** Reads a page by its path in the repository, such as {@code docs/tutorials/embed.md}. */
+  public static MarkdownPage read(String path) {
+    Path root = Path.of("").toAbsolutePath();
+    while (root != null && !Files.exists(root.resolve("docs/ARCHITECTURE.md"))) {
+      root = root.getParent();
+    }
+    if (root == null) {
+      throw new IllegalStateException("the working directory is outside the repository");
+    }
+    try {
+      return new MarkdownPage(path, Files.readString(root.resolve(path)).replace("\r\n", "\n"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** All blocks, from top to bottom. */
+  public List<Block> blocks() {
+    return List.copyOf(blocks);
+  }
+
+  /** The texts of the blocks of a language directly below a heading. Fails if there is none. */
+  public List<String> blocks(String heading, String language) {
+    List<String> texts =
+        blocks.stream()
+            .filter(block -> block.heading.equals(heading) && block.language.equals(language))
+            .map(Block::text)
+            .toList();
+    if (texts.isEmpty()) {
+      throw new AssertionError(
+          "%s has no %s block below \"%s\"".formatted(name, language, heading));
+    }
+    return texts;
+  }
+
+  /** The first of {@link #blocks(String, String)}. */
+  public String block(String heading, String language) {
+    return blocks(heading, language).get(0);
+  }
+}
