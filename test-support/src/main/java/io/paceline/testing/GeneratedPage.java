@@ -1,0 +1,84 @@
+package io.paceline.testing;
+
+import static java.lang.StackWalker.Option.RETAIN_CLASS_REFERENCE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.opentest4j.AssertionFailedError;
+
+/**
+ * Keeps a Markdown page, or a region of one, equal to text that a test generates from the code.
+ *
+ * <p>The page is committed, so that it can be read without a build. If it differs from the text,
+ * the test fails and names the command that updates it: the same test, run with {@code
+ * -Dpaceline.docs.update=true}. Paths are relative to the test's module.
+ */
+public final class GeneratedPage {
+  static final String UPDATE_PROPERTY = "paceline.docs.update";
+  private static final StackWalker STACK = StackWalker.getInstance(RETAIN_CLASS_REFERENCE);
+
+  private GeneratedPage() {}
+
+  /** The whole page must be {@code text}, followed by a comment that names the update command. */
+  public static void assertCurrent(Path page, String text) throws IOException {
+    String command = updateCommand(STACK.getCallerClass());
+    String footer = "\n\n<!-- This page is generated. To update it, run: " + command + " -->\n";
+    compare(page, Files.exists(page) ? Files.readString(page) : "", text.strip() + footer, command);
+  }
+
+  /**
+   * The page must have {@code text} between the lines {@code <!-- generated: REGION -->} and {@code
+   * <!-- end generated -->}. The rest of the page is written by hand.
+   */
+  public static void assertCurrent(Path page, String region, String text) throws IOException {
+    String begin = "<!-- generated: " + region + " -->";
+    String end = "<!-- end generated -->";
+    String actual = Files.readString(page);
+    int from = actual.indexOf(begin);
+    int to = actual.indexOf(end, from);
+    if (from < 0 || to < 0) {
+      throw new AssertionFailedError(page + " needs the lines " + begin + " and " + end);
+    }
+    String expected =
+        actual.substring(0, from) + begin + "\n\n" + text.strip() + "\n\n" + actual.substring(to);
+    compare(page, actual, expected, updateCommand(STACK.getCallerClass()));
+  }
+
+  /** A cell of a Markdown table: one line, in which a bar does not end the cell. */
+  public static String cell(String text) {
+    return text.strip().replaceAll("\\s*\\R\\s*", " ").replace("|", "\\|");
+  }
+
+  private static void compare(Path page, String actual, String expected, String command)
+      throws IOException {
+    if (actual.equals(expected)) {
+      return;
+    }
+    if (Boolean.getBoolean(UPDATE_PROPERTY)) {
+      Files.writeString(page, expected);
+      return;
+    }
+    String message =
+        """
+        %s differs from the code, first in line %d. Do not edit generated text. To update it, run:
+            %s"""
+            .formatted(page, firstDifferentLine(actual, expected), command);
+    throw new AssertionFailedError(message, expected, actual);
+  }
+
+  private static int firstDifferentLine(String a, String b) {
+    int line = 1;
+    for (int i = 0; i < Math.min(a.length(), b.length()) && a.charAt(i) == b.charAt(i); i++) {
+      if (a.charAt(i) == '\n') {
+        line++;
+      }
+    }
+    return line;
+  }
+
+  private static String updateCommand(Class<?> test) {
+    return "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
+        .formatted(test.getNestHost().getSimpleName(), UPDATE_PROPERTY);
+  }
+}
