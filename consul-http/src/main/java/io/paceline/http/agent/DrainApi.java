@@ -1,6 +1,7 @@
 package io.paceline.http.agent;
 
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.SharedThreads;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (ADR 98).
- * The response is sent when the members have acknowledged that.
+ * The response is sent when the members have acknowledged that. {@code /v1/paceline/drain} does the
+ * same for all instances of this node, in one change.
  */
 final class DrainApi {
   /** systemd's default time for a stop; that of Kubernetes is shorter. */
@@ -31,6 +34,8 @@ final class DrainApi {
   /** The status for a drain that is in effect, but not acknowledged by all. */
   private static final int GATEWAY_TIMEOUT = 504;
 
+  private static final Acknowledgements NOTHING_TO_DRAIN = Acknowledgements.of(0, List.of());
+
   private record Outcome(int acknowledged, List<String> missing) {}
 
   private final ServiceRegistry registry;
@@ -40,14 +45,28 @@ final class DrainApi {
   }
 
   void addTo(Router.Builder routes) {
-    routes.write("/v1/paceline/drain/", Right.REGISTER, this::drain);
+    routes.write("/v1/paceline/drain/", Right.REGISTER, this::drainOne);
+    routes.write("/v1/paceline/drain", Right.REGISTER, call -> drain(call, DrainApi::ownIds));
   }
 
-  private CompletionStage<HttpReply> drain(HttpCall call) {
+  /** An empty ID does not mean all instances: it may be a variable that a script has not set. */
+  private CompletionStage<HttpReply> drainOne(HttpCall call) {
     String id = call.rest();
     if (id.isEmpty()) {
       throw new HttpProblem(400, "Missing service ID");
     }
+    return drain(call, draft -> List.of(id));
+  }
+
+  private static List<String> ownIds(RegistryDraft draft) {
+    return draft.services().stream()
+        .filter(service -> service.instance().externalNode().isEmpty())
+        .map(RegisteredService::key)
+        .toList();
+  }
+
+  private CompletionStage<HttpReply> drain(
+      HttpCall call, Function<RegistryDraft, List<String>> selection) {
     boolean enable = !call.has("enable") || ChecksApi.enable(call);
     Duration linger = duration(call, "linger", Duration.ZERO, LINGER_MAX);
     Duration time =
@@ -55,15 +74,26 @@ final class DrainApi {
             .plus(linger)
             .plus(duration(call, "stop-time", STOP_TIME, STOP_TIME_MAX));
     return new ScopedRegistry(registry, call)
-        .change(draft -> change(draft, id, enable, time))
-        .thenCompose(changed -> registry.acknowledged())
+        .change(
+            draft -> {
+              List<String> ids = selection.apply(draft);
+              ids.forEach(id -> change(draft, id, enable, time));
+              return ids;
+            })
         .thenCompose(
-            outcome ->
-                SharedThreads.completeAfter(
-                    linger, new CompletableFuture<>(), reply(call, outcome)));
+            ids ->
+                ids.isEmpty() ? CompletableFuture.completedStage(NOTHING_TO_DRAIN) : await(linger))
+        .thenApply(outcome -> reply(call, outcome));
   }
 
-  private static boolean change(RegistryDraft draft, String id, boolean enable, Duration time) {
+  private CompletionStage<Acknowledgements> await(Duration linger) {
+    return registry
+        .acknowledged()
+        .thenCompose(
+            outcome -> SharedThreads.completeAfter(linger, new CompletableFuture<>(), outcome));
+  }
+
+  private static void change(RegistryDraft draft, String id, boolean enable, Duration time) {
     if (draft.service(id).isEmpty()) {
       throw new HttpProblem(404, RegistryApi.unknownId(id));
     }
@@ -71,7 +101,6 @@ final class DrainApi {
     if (!enable) {
       draft.update(id, instance -> instance.toBuilder().notDraining().build());
     }
-    return enable;
   }
 
   private static HttpReply reply(HttpCall call, Acknowledgements outcome) {

@@ -80,6 +80,7 @@ record RoutePermissions(ServiceRegistry registry) {
           "/v1/agent/service/maintenance/",
           "/v1/paceline/drain/" ->
           needs(call -> toChange(call.rest()));
+      case "/v1/paceline/drain" -> needs(call -> toChangeOwnServices());
       case "/v1/agent/check/register" ->
           needs(
               call ->
@@ -123,6 +124,12 @@ record RoutePermissions(ServiceRegistry registry) {
 
   private Stream<Permission> toChange(String serviceId) {
     return nameOf(serviceId).map(RoutePermissions::writeService);
+  }
+
+  private Stream<Permission> toChangeOwnServices() {
+    return registry.registrations().stream()
+        .filter(instance -> instance.externalNode().isEmpty())
+        .flatMap(instance -> toChange(instance.id()));
   }
 
   private Stream<String> nameOf(String serviceId) {

@@ -56,6 +56,7 @@ class ConsulAclsTest {
         List.of(
             put("service/maintenance/db-1?enable=true", ""),
             put("check/register", "{'Name': 'c', 'ServiceID': 'db-1', 'TTL': '1h'}"),
+            api.handle(client.call("PUT", "/v1/paceline/drain", "")).toCompletableFuture(),
             put("service/deregister/db-1", ""));
     gate.complete(null);
     registered.join();

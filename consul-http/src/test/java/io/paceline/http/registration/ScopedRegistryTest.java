@@ -39,6 +39,7 @@ class ScopedRegistryTest {
       agent/service/maintenance/db-1?enable=true {}
       agent/service/maintenance/db-1?enable=false {}
       agent/maintenance?enable=true {}
+      paceline/drain {}
       paceline/drain/db-1 {}
       paceline/drain/db-1?enable=false {}
       agent/check/register {'Name': '_service_drain:db-2', 'ServiceID': 'web-1', 'TTL': '1h'}
@@ -117,6 +118,15 @@ class ScopedRegistryTest {
             "PUT /v1/agent/service/maintenance/web-1 (web-1 of service web)",
             "PUT /v1/catalog/register (rds/web of service web)",
             "PUT /v1/agent/service/deregister/web-1 (web-1 of service web)");
+  }
+
+  @Test
+  void a_drain_of_all_instances_is_one_change_that_spares_external_nodes() {
+    TestClient all = new TestClient("register:*");
+    assertThat(put(all, "paceline/drain/ {}").status()).isEqualTo(400);
+    ok(all, "paceline/drain {}");
+    assertThat(all.audited)
+        .containsExactly("PUT /v1/paceline/drain (db-1 of service db, web-1 of service web)");
   }
 
   @Test

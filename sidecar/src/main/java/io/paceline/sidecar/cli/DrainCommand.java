@@ -7,7 +7,6 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.validation.DisplayText;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,22 +59,7 @@ final class DrainCommand implements Callable<Integer> {
                 () ->
                     new IllegalArgumentException(
                         "--linger must be a time like 5s, not \"" + linger + '"'));
-    AgentClient client = agent.client();
-    List<String> ids = id != null ? List.of(id) : ownIds(client);
-    boolean complete = true;
-    for (int i = 0; i < ids.size(); i++) { // one wait, after the last, serves all of them
-      complete &= drain(client, ids.get(i), i == ids.size() - 1 ? delay : Duration.ZERO);
-    }
-    return (complete ? ExitCode.OK : ExitCode.UNACKNOWLEDGED).status();
-  }
-
-  private static List<String> ownIds(AgentClient client) throws CommandFailure {
-    String json = client.get("/v1/agent/services");
-    return List.copyOf(JsonParser.parseString(json).getAsJsonObject().keySet());
-  }
-
-  /** Returns whether all members have acknowledged. */
-  private boolean drain(AgentClient client, String instance, Duration delay) throws CommandFailure {
+    String path = "/v1/paceline/drain" + (id == null ? "" : "/" + AgentClient.encode(id));
     String query =
         "?enable="
             + !off
@@ -83,14 +67,17 @@ final class DrainCommand implements Callable<Integer> {
             + delay.toMillis()
             + "ms"
             + (stopTime.isEmpty() ? "" : "&stop-time=" + AgentClient.encode(stopTime));
-    String json =
-        client.putAndAwait("/v1/paceline/drain/" + AgentClient.encode(instance) + query, delay);
+    String json = agent.client().putAndAwait(path + query, delay);
     Acknowledgements outcome = parse(json);
-    agent.print(
-        json,
-        answer ->
-            DisplayText.line(instance + (off ? " no longer drains: " : " drains: ") + outcome));
-    return outcome.isComplete();
+    agent.print(json, answer -> DisplayText.line(effect() + ": " + outcome));
+    return (outcome.isComplete() ? ExitCode.OK : ExitCode.UNACKNOWLEDGED).status();
+  }
+
+  private String effect() {
+    if (id == null) {
+      return off ? "no instance drains" : "all instances drain";
+    }
+    return id + (off ? " no longer drains" : " drains");
   }
 
   private static Acknowledgements parse(String json) {

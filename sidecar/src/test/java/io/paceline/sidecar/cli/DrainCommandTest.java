@@ -58,6 +58,9 @@ class DrainCommandTest {
       assertThat(run(agent, "drain --all")).isZero();
       assertThat(get(agent, "/v1/health/state/critical"))
           .contains("_service_drain:web", "_service_drain:admin");
+
+      assertThat(run(agent, "drain --all --off")).isZero();
+      assertThat(get(agent, "/v1/health/state/critical")).doesNotContain("_service_drain");
     }
   }
 
