@@ -3,10 +3,8 @@ package io.paceline.dns.mdns;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.dns.config.MdnsConfig;
@@ -259,13 +257,7 @@ public final class MdnsDriver implements AutoCloseable {
         links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
     var local = new LocalNode(node, address, host, onLinks);
     for (String service : Publications.services(config)) {
-      entries.update(
-          service,
-          snapshot.service(service),
-          old ->
-              local.is(old.node())
-                  ? !isRegistered(old)
-                  : MemberNode.hasCrashed(old.node(), members.snapshot()));
+      entries.update(service, snapshot.service(service), members.snapshot(), local);
     }
     Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
     Map<String, String> reasons = new LinkedHashMap<>();
@@ -283,14 +275,6 @@ public final class MdnsDriver implements AutoCloseable {
           }
         });
     rejected = reasons;
-  }
-
-  private boolean isRegistered(ServiceEntry own) {
-    return members.snapshot().service(own.instance().service()).entries().stream()
-        .anyMatch(
-            entry ->
-                entry.node().name().equals(node)
-                    && entry.instance().id().equals(own.instance().id()));
   }
 
   /** Returns when the goodbyes are sent. Idempotent. */

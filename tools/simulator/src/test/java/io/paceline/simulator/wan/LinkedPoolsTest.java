@@ -99,6 +99,20 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void the_instances_of_a_crashed_member_leave_other_datacenters_before_it_is_declared_dead() {
+    link();
+    WanMember victim = federation.members(WEST).get(4);
+    federation.node(victim).command(new Command.Register(web("b").node(victim.name).build()));
+    run(3);
+    assertThat(imported()).containsExactlyInAnyOrder("a", "b");
+
+    federation.crash(victim, true);
+    simulation.run(Duration.ofMillis(600));
+    assertThat(imported()).containsExactly("a");
+    assertThat(federation.node(plain(WEST)).member(victim.name).orElseThrow().suspect()).isTrue();
+  }
+
+  @Test
   void changes_are_at_most_three_seconds_late_when_a_gateway_dies() {
     link();
     requireImported("a");
