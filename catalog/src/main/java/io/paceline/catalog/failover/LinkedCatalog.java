@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A local catalog together with the linked datacenters. While no datacenter can be linked, its
  * snapshots are the local catalog's own. It has no thread: watches are woken by the thread that
- * made a change. Thread-safe.
+ * made a change or starts a watch. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // both sources replace their state only when it changes
 public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
@@ -125,6 +125,7 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
+    publishPending();
     Subscription watch = watches.watch(service, listener, executor);
     return watch.and(local.retain(service)).and(remotes.retain(service));
   }
@@ -136,6 +137,7 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    publishPending();
     return watches.watchAll(listener, executor);
   }
 
@@ -143,6 +145,16 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   public void close() {
     sources.forEach(Subscription::close);
     watches.close();
+  }
+
+  /**
+   * {@link #snapshot} reads the sources, so it has a change before the watches have it. A new watch
+   * must not start with an older state than its caller has already seen.
+   */
+  private void publishPending() {
+    if (watches.snapshot() != snapshot()) {
+      publish();
+    }
   }
 
   private synchronized void publish() {

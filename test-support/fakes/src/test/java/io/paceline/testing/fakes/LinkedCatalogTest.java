@@ -14,7 +14,10 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +121,32 @@ class LinkedCatalogTest {
     world.put("dc3", ServiceInstance.builder("db").port(0));
 
     assertThat(catalog.lookup("web")).isSameAs(before);
+  }
+
+  @Test
+  void watch_never_starts_with_an_older_state_than_a_lookup_has_returned() {
+    CatalogWatches local = new CatalogWatches();
+    SnapshotBuilder joining = new SnapshotBuilder();
+    joining.freshness(Freshness.unknown("joining"));
+    local.publish(joining.snapshot());
+    ServiceCatalog linked = LinkedCatalog.of(local, world);
+    List<ServiceView> lookedUp = new ArrayList<>();
+    List<CatalogEvent> first = new ArrayList<>();
+    // This listener runs when the source has the change, and has not yet passed it on.
+    local.watch(
+        "web",
+        change -> {
+          lookedUp.add(linked.lookup("web"));
+          linked.watch("web", first::add, Runnable::run).close();
+        },
+        Runnable::run);
+
+    local.publish(new SnapshotBuilder().snapshot());
+
+    assertThat(lookedUp).extracting(ServiceView::isUnknown).containsExactly(true, false);
+    assertThat(first)
+        .extracting(event -> ((CatalogEvent.Current) event).view().isUnknown())
+        .containsExactly(true, false);
   }
 
   @Test
