@@ -186,7 +186,8 @@ public final class Paceline implements AutoCloseable {
    */
   public synchronized void start() {
     if (!startable) {
-      throw new IllegalStateException(name() + " is started or closed already");
+      throw new IllegalStateException(
+          "could not start " + name() + ": it is already started or closed");
     }
     startable = false;
     try {

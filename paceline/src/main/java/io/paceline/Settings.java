@@ -13,7 +13,6 @@ import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.secrets.KeyFile;
 import io.paceline.seeds.SeedSyntax;
-import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -206,7 +205,9 @@ final class Settings {
 
   private Optional<AgentlessConfig> consul() {
     if (consulServers == null && consul.isEmpty()) {
-      Arguments.require(consulToken == null, "Consul's token", "given", "come with its servers");
+      if (consulToken != null) {
+        throw new IllegalArgumentException("a Consul token is set, but no server: add consul(…)");
+      }
       return Optional.empty();
     }
     List<String> addresses = consulServers == null ? List.of(LOCAL_CONSUL) : consulServers;

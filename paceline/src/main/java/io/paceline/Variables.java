@@ -176,10 +176,10 @@ final class Variables {
   private void rejectUnread() {
     if (!unread.isEmpty()) {
       throw new IllegalArgumentException(
-          "the library cannot honour "
+          "the library cannot use "
               + String.join(", ", unread.keySet().stream().map(name -> PREFIX + name).toList())
-              + ": it does not know such a variable, or that needs Consul's servers; remove it,"
-              + " and use the builder for the setting");
+              + ": either it does not support that environment variable, or the variable needs"
+              + " PACELINE_CONSUL. Remove it, and use the builder for the setting");
     }
   }
 

@@ -91,7 +91,7 @@ public final class DeadPeerReaper implements AutoCloseable {
         next = loop.tick(servers.nanoTime());
       }
     } catch (RuntimeException | Error e) {
-      log.error("the reaper stopped: internal error", e);
+      log.error("stopped removing the nodes of dead members from Consul: internal error", e);
       throw e;
     }
   }

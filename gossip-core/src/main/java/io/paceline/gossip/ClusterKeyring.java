@@ -56,6 +56,7 @@ public final class ClusterKeyring {
     return encrypted
         ? queries.operateKeys(operation, key)
         : CompletableFuture.failedFuture(
-            new IllegalStateException("this node does not encrypt: it has no keyring"));
+            new IllegalStateException(
+                "this node does not encrypt gossip, so it has no keys to list or change"));
   }
 }

@@ -411,9 +411,9 @@ public abstract class GossipConfig {
                 + seed
                 + " is on another host, but the node is bound to "
                 + bound.getHostAddress()
-                + ", which reaches this host only: give Paceline's builder a key and no loopback"
-                + " address, add .bind(\"0.0.0.0\", 7946).key(clusterKey) to a GossipConfig,"
-                + " or give --bind 0.0.0.0 --key-file FILE for an agent");
+                + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file FILE."
+                + " With Paceline.builder(), set a key and do not bind to loopback."
+                + " With a GossipConfig, add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
       }
     }
   }

@@ -52,8 +52,8 @@ final class GossipConfigTest {
   void a_key_without_verification_counts_as_unencrypted() {
     GossipConfig.Builder keyed = GossipConfig.lan("a").bind("0.0.0.0", 7946).key(new byte[16]);
 
-    assertRefused(keyed.verifyIncoming(false), "not verified in both directions");
-    assertRefused(keyed.verifyIncoming(true).verifyOutgoing(false), "not verified");
+    assertRefused(keyed.verifyIncoming(false), "with verifyIncoming or verifyOutgoing off");
+    assertRefused(keyed.verifyIncoming(true).verifyOutgoing(false), "verifyOutgoing off");
     assertThat(keyed.allowUnencrypted(true).build().security().verifyOutgoing()).isFalse();
     assertThat(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build())
         .isEqualTo(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build());

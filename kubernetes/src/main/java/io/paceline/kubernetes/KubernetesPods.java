@@ -193,7 +193,9 @@ public final class KubernetesPods implements AutoCloseable {
       }
     }
     if (!omitted.isEmpty()) {
-      log.error("could not mark {} as unknown: the member's tags are full", omitted);
+      log.error(
+          "could not tell the cluster that pods of {} may be missing: the member's tags are full",
+          omitted);
     }
   }
 

@@ -73,7 +73,8 @@ public final class NettyProber implements Prober {
     if (watches.get() >= WATCHES_MAX) {
       if (watchesRefused.getAndIncrement() == 0) {
         LOG.warn(
-            "{} checks watch a connection; further ones notice a crash only at their next run",
+            "the limit of {} idle connections for health checks is reached; further checks notice"
+                + " a crash only at their next run",
             WATCHES_MAX);
       }
       return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);

@@ -89,7 +89,7 @@ record LoadedTls(
               || e.getCause() instanceof CertPathValidatorException;
       return Optional.of(
           noPath
-              ? "%s is issued by \"%s\", and no CA in %s vouches for it"
+              ? "%s is issued by \"%s\", and cannot be verified with the CAs in %s"
                   .formatted(name, array[array.length - 1].getIssuerX500Principal(), files.ca())
               : name + " is not usable: " + e.getMessage());
     }

@@ -171,7 +171,8 @@ final class PemTlsTest {
     overwrite(ca.file(), new TestCa(directory, "other").file());
     nowNanos += 1_000_000_000;
 
-    assertThat(client.distrust(connection, now).orElseThrow()).contains("\"CN=ca\", and no CA in");
+    assertThat(client.distrust(connection, now).orElseThrow())
+        .contains("\"CN=ca\", and cannot be verified");
   }
 
   private PemTls server(Issued files) throws IOException {

@@ -125,7 +125,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
     Source given = result.getAttributes().get(SOURCE);
     if (given == null) {
       Status error =
-          Status.UNAVAILABLE.withDescription("the policy paceline needs a paceline:/// target");
+          Status.UNAVAILABLE.withDescription(
+              "the load balancing policy \"paceline\" needs a target paceline:///SERVICE");
       handleNameResolutionError(error);
       return error;
     }

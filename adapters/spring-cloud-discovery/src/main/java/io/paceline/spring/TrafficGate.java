@@ -117,7 +117,8 @@ final class TrafficGate
       first = CheckResult.critical(e.toString());
     }
     if (first.status() == HealthStatus.CRITICAL) {
-      LOG.warn("the application is ready, but not offered until it is healthy: {}", first.output());
+      LOG.warn(
+          "the application is ready, but gets no calls until it is healthy: {}", first.output());
     }
     return HealthCheck.callback(() -> endpoint.check(group))
         .id(HEALTH)

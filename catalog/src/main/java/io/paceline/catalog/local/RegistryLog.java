@@ -65,7 +65,7 @@ final class RegistryLog {
 
   static void onAllDrained(Acknowledgements outcome) {
     if (!outcome.isComplete()) {
-      LOG.warn("drained all services, but some callers may not know yet: {}", outcome);
+      LOG.warn("drained all services, but calls may still arrive: {}", outcome);
     } else if (outcome.received() > 0) {
       LOG.info("drained all services: {}", outcome);
     }

@@ -326,7 +326,7 @@ final class RunningCheck {
       return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
     } catch (ExecutionException | InterruptedException e) {
       if (e.getCause() instanceof Error error) { // its message alone does not locate it
-        LOG.error("{} threw an error; it is critical", check, error);
+        LOG.error("{} threw an error; marking the check as critical", check, error);
       }
       return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));
     }

@@ -44,7 +44,8 @@ final class RetryBudget {
     if (++rejected == 1 || nowNanos - loggedNanos >= WINDOW_NANOS) {
       loggedNanos = nowNanos;
       LOG.warn(
-          "the retry budget for {} is used up; calls that cannot connect fail ({} so far)",
+          "the retry budget for service {} is used up; calls that cannot connect now fail"
+              + " without a retry ({} so far)",
           service,
           rejected);
     }

@@ -118,7 +118,9 @@ public final class AclAuthorizer implements AutoCloseable {
           });
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(
-          new ConsulException(Kind.RATE_LIMITED, WAITING_MAX + " requests wait for Consul's ACLs"));
+          new ConsulException(
+              Kind.RATE_LIMITED,
+              "could not check the token: " + WAITING_MAX + " requests already wait for Consul"));
     }
     return result;
   }

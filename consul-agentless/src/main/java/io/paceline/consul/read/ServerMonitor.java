@@ -138,7 +138,10 @@ final class ServerMonitor implements AutoCloseable {
     for (ConsulAddress other : servers.order(current)) {
       LeaderContact found = other.equals(current) ? null : probe(other);
       if (found != null && found.isWithin(interval)) {
-        log.info("reading from Consul server {}: {} is unreachable or behind", other, current);
+        log.info(
+            "switching to Consul server {}, because {} is unreachable or behind its leader",
+            other,
+            current);
         contact = found;
         selected.set(other);
         return true;

@@ -229,7 +229,10 @@ public final class ReaperLoop {
 
   private void inspect(long now, Orphan orphan) throws ConsulException {
     if (orphan.report == Report.FAILED && guard.isTripped(now, alive())) {
-      log.info("too many members failed at once; the session of {} decides", orphan.member);
+      log.info(
+          "too many members failed at once, so the fault may be local; marking {} critical in"
+              + " Consul only if its session ends",
+          orphan.member);
       orphan.report = Report.NONE;
     }
     if (orphan.report == Report.NONE && PeerRecord.hasSession(servers, config, orphan.member)) {
@@ -244,7 +247,7 @@ public final class ReaperLoop {
     } else if (!record.isCritical()) {
       record.turnCritical(servers);
       marked++;
-      log.info("{} is not an alive member; marked its services critical", orphan.member);
+      log.info("{} is not an alive member; marked its services critical in Consul", orphan.member);
       orphan.inspectAt = orphan.removeAt;
     } else if (now - orphan.removeAt >= 0) {
       record.remove(servers);

@@ -99,14 +99,25 @@ record Drift(
   /** For the log. The definition of a foreign check may hold secrets. */
   @Override
   public String toString() {
-    return "node lost: %s, liveness lost: %s, changed: %s %s, foreign: %s %s"
-        .formatted(
-            nodeLost,
-            livenessLost,
-            services,
-            checks,
-            foreignServices,
-            foreignChecks.stream().map(CheckJson::checkId).toList());
+    List<String> parts = new ArrayList<>();
+    if (nodeLost) {
+      parts.add("the node is missing or changed");
+    }
+    if (livenessLost) {
+      parts.add("its liveness check is missing or not passing");
+    }
+    addUnlessEmpty(parts, "missing or changed services", services);
+    addUnlessEmpty(parts, "missing or changed checks", checks);
+    addUnlessEmpty(parts, "unexpected services", foreignServices);
+    addUnlessEmpty(
+        parts, "unexpected checks", foreignChecks.stream().map(CheckJson::checkId).toList());
+    return String.join("; ", parts);
+  }
+
+  private static void addUnlessEmpty(List<String> parts, String what, Collection<String> ids) {
+    if (!ids.isEmpty()) {
+      parts.add(what + " " + ids);
+    }
   }
 
   private static boolean sameCheck(CheckJson ours, @Nullable CheckJson theirs) {

@@ -312,7 +312,10 @@ final class NodeContent {
     try {
       return service.toBuilder().tags(tags).build();
     } catch (IllegalArgumentException e) { // Consul accepts any tag
-      log.warn("replacing the tags of service {} in Consul: {}", service.id(), e.getMessage());
+      log.warn(
+          "could not keep the tags that Consul has for service {}; overwriting them: {}",
+          service.id(),
+          e.getMessage());
       return service;
     }
   }

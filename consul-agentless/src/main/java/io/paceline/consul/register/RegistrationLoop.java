@@ -237,7 +237,8 @@ public final class RegistrationLoop {
     boolean exists = !found.node().isEmpty();
     if (node.isServers() && !exists) {
       throw new ConsulException(
-          Kind.NOT_FOUND, "the servers have no node " + node.name() + " in their pool yet");
+          Kind.NOT_FOUND,
+          "Consul's servers have not yet seen node " + node.name() + " join their LAN pool");
     }
     if (exists && !node.isOurs(found.id(), found.meta())) {
       throw new ConsulException(

@@ -108,7 +108,7 @@ final class Session {
       if (renew(held)) {
         onRenewed(nowNanos);
       } else {
-        log.info("the session of node {} was invalidated", node.name());
+        log.info("Consul has ended the session of node {}; creating a new one", node.name());
         id = null;
       }
     } catch (ConsulException e) {

@@ -151,7 +151,8 @@ final class Claims {
     }
     if (claim.isProbing()) {
       if (!claim.isRenamed()) {
-        log.warn("{} is already used on the link; appending a number", claim.name());
+        log.warn(
+            "the mDNS name {} is already used on the link; appending a number to it", claim.name());
       }
       byName.remove(claim.name());
       claim.rename();

@@ -178,7 +178,10 @@ final class Importer {
         incomplete = missing;
       } catch (RuntimeException e) {
         if (errorLogs.tryTake(System.nanoTime())) {
-          log.error("could not announce the incomplete services {}; retrying", missing, e);
+          log.error(
+              "could not tell the cluster that mDNS imports of {} are incomplete; retrying",
+              missing,
+              e);
         }
       }
     }

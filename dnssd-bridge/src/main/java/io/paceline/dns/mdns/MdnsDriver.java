@@ -243,7 +243,9 @@ public final class MdnsDriver implements AutoCloseable {
     }
     nextScan = now() + (browser.isIdle() ? SCAN_MILLIS : SCAN_DELAY_MILLIS);
     if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
-      log.error("the mDNS browser is full; dropped {} responses or records", browser.overflows());
+      log.error(
+          "the cache of mDNS records is full; dropped {} responses or records",
+          browser.overflows());
     }
     overflows = browser.overflows();
     restarts = browser.restarts();

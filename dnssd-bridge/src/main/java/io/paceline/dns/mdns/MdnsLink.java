@@ -75,7 +75,7 @@ final class MdnsLink implements AutoCloseable {
       if (!used.add(device.getName())) {
         sockets.close();
       } else if (sockets.follow(device)) {
-        log.info("mDNS on {}", device.getName());
+        log.info("using mDNS on interface {}", device.getName());
         lastError = "";
         responder.onLinkChange(clock.getAsLong());
         return true;

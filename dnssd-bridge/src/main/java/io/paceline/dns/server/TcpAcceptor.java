@@ -80,7 +80,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     if (!slots.take(address, connection)) {
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(
-            "too many DNS connections, and none is idle; rejected one of {}",
+            "too many DNS connections, and none is idle; rejected a connection from {}",
             address.getHostAddress());
       }
       reject(channel);

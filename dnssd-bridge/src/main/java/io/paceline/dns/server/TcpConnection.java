@@ -91,7 +91,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   public void evict() {
     counters.connectionsEvicted.increment();
     if (counters.mayLogConnectionLimit(System.nanoTime())) {
-      log.warn("too many DNS connections; closed an idle one of {}", client.getHostAddress());
+      log.warn(
+          "too many DNS connections; closed an idle connection from {}", client.getHostAddress());
     }
     channel.close();
   }
@@ -166,7 +167,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       counters.connectionsEvicted.increment();
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(
-            "too many unread DNS responses; closed a connection of {}", client.getHostAddress());
+            "too many unread DNS responses; closed a connection from {}", client.getHostAddress());
       }
       ctx.close();
     } else if (halfClosed && !more && waiting == 0) {

@@ -170,7 +170,8 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     if (!warned) {
       warned = true;
       log.warn(
-          "no UDP socket for {}: {} addresses of this host have one already; queries to further"
+          "could not open a UDP socket for {}: the limit of {} addresses is reached; DNS"
+              + " queries to further"
               + " addresses are answered over TCP only",
           address.getHostAddress(),
           ADDRESSES_MAX);

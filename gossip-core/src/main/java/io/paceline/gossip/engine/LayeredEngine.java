@@ -179,7 +179,7 @@ public final class LayeredEngine implements GossipEngine {
             ping.sourceNode() + " advertises " + ping.source());
       }
       if ((part instanceof Ping || part instanceof IndirectPing) && ++pings > PINGS_MAX) {
-        out.fault("ping dropped: too many in one packet", from, "");
+        out.fault("ping dropped: too many in one packet", from, "the limit is " + PINGS_MAX);
       } else {
         accepted.add(part);
       }
@@ -618,7 +618,10 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void afterDelivery(Runnable step) {
       if (!deliveries.add(step)) {
-        out.fault("catalog limit reached", swim.local().address(), "too many acks are held back");
+        out.fault(
+            "catalog limit reached",
+            swim.local().address(),
+            "too many acknowledgements of drains wait for slow listeners; dropping one");
       }
     }
 

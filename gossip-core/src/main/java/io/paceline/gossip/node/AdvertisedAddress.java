@@ -70,7 +70,7 @@ final class AdvertisedAddress {
                         "bound to all addresses, but this host has no usable private address: "
                             + candidates
                             + "; configure an address to advertise"));
-    LOG.info("bound to all addresses, advertising {} out of {}", chosen, candidates);
+    LOG.info("bound to all addresses; advertising {}, chosen from {}", chosen, candidates);
     return new PeerAddress(chosen, bound.getPort());
   }
 

@@ -49,10 +49,10 @@ public record GossipSecurity(
       throw new IllegalArgumentException(
           "gossip on "
               + bind.getAddress().getHostAddress()
-              + (hasKeys ? " that is not verified in both directions" : " without a key")
+              + (hasKeys ? " with verifyIncoming or verifyOutgoing off" : " without a key")
               + " can be read or joined by any host that reaches it:"
               + (hasKeys
-                  ? " verify both, or set allowUnencrypted"
+                  ? " turn both on, or set allowUnencrypted"
                   : " set a key, or set allowUnencrypted"));
     }
   }

@@ -95,7 +95,7 @@ final class Fragments {
         || !memory.take(to.name(), message.size())) {
       counters.increment(CatalogCounter.TRANSFERS_DROPPED);
       outbox.limitReached(
-          to, "too many transfers in fragments; dropping one until the next digest");
+          to, "too many large messages are being sent by UDP; dropping one until the next digest");
       return;
     }
     long id = random.nextLong() >>> 2; // a number of the protocol has 62 bits

@@ -101,7 +101,8 @@ final class CrashReports {
       return true;
     }
     core.counters.increment(SwimCounter.CRASH_REPORTS_REFUSED);
-    core.warn(nowNanos, "too many crash reports; leaving further members to the regular probes");
+    core.warn(
+        nowNanos, "too many crash reports at once; only the regular probes detect further crashes");
     return false;
   }
 

@@ -193,7 +193,7 @@ final class LocalNameConflict {
         core.localName,
         asked.isUndecided()
             ? "that process is not known to be older"
-            : "the members know it by that name");
+            : "the other members have this node's address for that name");
     end(nowNanos);
   }
 

@@ -98,7 +98,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   /** An invalid member in a push/pull was skipped; the rest are merged. */
   private void onMemberSkipped(WireFormatException problem) {
-    String kind = "member left out of a push/pull: " + problem.reason();
+    String kind = "invalid member skipped in a push/pull: " + problem.reason();
     shared.faults().count(kind, peer, String.valueOf(problem.getMessage()));
   }
 

@@ -89,7 +89,12 @@ final class PeerStreams implements PeerStream.Listener {
     }
     InetAddress ip = remote.getAddress();
     if (!shared.limits().open(ip)) {
-      shared.faults().count("stream refused: too many at once", remote, "");
+      shared
+          .faults()
+          .count(
+              "stream refused: too many at once",
+              remote,
+              "the limit of open TCP connections is reached");
       channel.close();
       return;
     }

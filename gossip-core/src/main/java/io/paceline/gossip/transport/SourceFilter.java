@@ -14,6 +14,8 @@ import java.util.function.Predicate;
  */
 @ChannelHandler.Sharable
 final class SourceFilter extends ChannelInboundHandlerAdapter {
+  private static final String NOT_ALLOWED = "its address is not in this node's allow-list";
+
   private final Predicate<InetAddress> allowed;
   private final Faults faults;
 
@@ -29,7 +31,7 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
     if (allowed.test(packet.sender().getAddress())) {
       ctx.fireChannelRead(packet);
     } else {
-      faults.count("packet refused: source not allowed", packet.sender(), "");
+      faults.count("packet refused: source not allowed", packet.sender(), NOT_ALLOWED);
       packet.release();
     }
   }
@@ -38,7 +40,7 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
   boolean allowsStream(InetSocketAddress opener) {
     boolean allows = allowed.test(opener.getAddress());
     if (!allows) {
-      faults.count("stream refused: source not allowed", opener, "");
+      faults.count("stream refused: source not allowed", opener, NOT_ALLOWED);
     }
     return allows;
   }

@@ -77,7 +77,7 @@ class LibraryVariablesTest {
         Map<String, String> variables = Map.of("PACELINE_CONSUL", "c1", name, "missing");
         Throwable failure = catchThrowable(() -> Paceline.builder().environment(variables));
         assertThat(failure).as(name).isNotNull();
-        assertThat(String.valueOf(failure.getMessage()).contains("cannot honour " + name))
+        assertThat(String.valueOf(failure.getMessage()).contains("cannot use " + name))
             .as("%s: %s", name, failure)
             .isEqualTo(!TLS_FILES.contains(name));
       }

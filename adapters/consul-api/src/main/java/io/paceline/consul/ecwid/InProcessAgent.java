@@ -48,7 +48,8 @@ final class InProcessAgent implements AutoCloseable {
     node.useTokensOf(registry);
     // The library reads no datacenter.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
-    HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");
+    HttpReply unsupported =
+        HttpReply.text(501, "this endpoint needs Consul's agent, and this client has none");
     local =
         routes
             .any("/v1/agent/", Right.OPERATE, call -> CompletableFuture.completedStage(unsupported))

@@ -125,7 +125,9 @@ final class Links {
         standby.onHello(hello);
       }
       boolean deadEnd = state.config.joinOnly() && !link.inPool && !hello.isElected();
-      close(link, deadEnd ? "it is no gateway, and only join addresses are dialled" : null);
+      close(
+          link,
+          deadEnd ? "it is not a gateway, and this node dials only its join addresses" : null);
     } else if (hello.serving()) {
       openToGateway(link, hello);
     } else {
