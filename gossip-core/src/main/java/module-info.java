@@ -35,6 +35,8 @@ module io.paceline.gossip {
       io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.testkit;
+  exports io.paceline.gossip.metrics to
+      io.paceline.sidecar;
   exports io.paceline.gossip.node to
       io.paceline.testkit;
   exports io.paceline.gossip.regex to

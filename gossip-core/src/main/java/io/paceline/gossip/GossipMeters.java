@@ -106,29 +106,32 @@ public final class GossipMeters implements MeterBinder {
         tags = tags.and(tag.getKey(), tag.getValue());
       }
       return switch (metric.kind()) {
-        case COUNTER -> count(metric.name(), tags, key);
+        case COUNTER -> count(metric.name(), metric.description(), tags, key);
         // Micrometer has no function-based histogram, so the buckets are counters.
-        case BUCKET -> count(metric.name() + ".bucket", tags, key);
-        case SUM_NANOS -> time(tags, key);
+        case BUCKET -> count(metric.name() + ".bucket", metric.description(), tags, key);
+        case SUM_NANOS -> time(metric.description(), tags, key);
         case GAUGE_NANOS ->
             TimeGauge.builder(metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key))
+                .description(metric.description())
                 .tags(tags)
                 .register(registry);
         case GAUGE ->
             Gauge.builder(metric.name(), this, self -> self.value(key))
+                .description(metric.description())
                 .tags(tags)
                 .strongReference(true)
                 .register(registry);
       };
     }
 
-    private Meter count(String name, Tags tags, Key key) {
+    private Meter count(String name, String description, Tags tags, Key key) {
       return FunctionCounter.builder(name, this, self -> self.value(key))
+          .description(description)
           .tags(tags)
           .register(registry);
     }
 
-    private Meter time(Tags tags, Key sum) {
+    private Meter time(String description, Tags tags, Key sum) {
       Key all = new Key(sum.name(), Map.of("le", "+Inf"));
       return FunctionTimer.builder(
               sum.name(),
@@ -136,6 +139,7 @@ public final class GossipMeters implements MeterBinder {
               self -> (long) self.value(all),
               self -> self.value(sum),
               TimeUnit.NANOSECONDS)
+          .description(description)
           .tags(tags)
           .register(registry);
     }

@@ -5,22 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.message.MessageType;
-import io.paceline.gossip.replication.CatalogCounter;
-import io.paceline.gossip.serf.SerfDrop;
-import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.gossip.wan.WanConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -184,17 +177,16 @@ final class GossipMetersTest {
   }
 
   @Test
-  void every_metric_is_explained() throws IOException {
-    String page = Files.readString(Path.of("../docs/reference/metrics.md"));
+  void each_meter_has_the_description_of_its_metric() throws IOException {
     GossipNode a = start("a");
-    assertThat(a.metrics().join())
-        .extracting(Metric::name)
-        .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
-    List<Enum<?>> words = new ArrayList<>(List.of(SwimCounter.values()));
-    words.addAll(List.of(SerfDrop.values()));
-    words.addAll(List.of(CatalogCounter.values()));
-    words.addAll(List.of(MessageType.values()));
-    assertThat(words)
-        .allSatisfy(word -> assertThat(page).contains(word.name().toLowerCase(Locale.ROOT)));
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    new GossipMeters(a).bindTo(registry);
+
+    for (Metric metric : a.metrics().join()) {
+      String name = metric.name() + (metric.kind() == Metric.Kind.BUCKET ? ".bucket" : "");
+      assertThat(registry.get(name).meter().getId().getDescription())
+          .isNotBlank()
+          .isEqualTo(metric.description());
+    }
   }
 }

@@ -10,25 +10,33 @@ import org.jspecify.annotations.Nullable;
 /** One metric of a node; {@code docs/reference/metrics.md} lists them. Immutable. */
 public final class Metric {
   private final String name;
+  private final String description;
   private final Map<String, String> tags;
   private final Kind kind;
   private final long value;
 
-  private Metric(String name, Map<String, String> tags, Kind kind, long value) {
+  private Metric(String name, String description, Map<String, String> tags, Kind kind, long value) {
     this.name = requireNonNull(name, "name");
+    this.description = requireNonNull(description, "description");
     this.tags = OrderedMap.copyOf(tags);
     this.kind = requireNonNull(kind, "kind");
     this.value = value;
   }
 
   /** A metric; the tags are copied. */
-  public static Metric of(String name, Map<String, String> tags, Kind kind, long value) {
-    return new Metric(name, tags, kind, value);
+  public static Metric of(
+      String name, String description, Map<String, String> tags, Kind kind, long value) {
+    return new Metric(name, description, tags, kind, value);
   }
 
   /** The name in Micrometer's dotted form, such as {@code paceline.gossip.members}. */
   public String name() {
     return name;
+  }
+
+  /** What the metric means, as plain text; the same for all metrics with this name. */
+  public String description() {
+    return description;
   }
 
   /** The tags, which distinguish metrics with the same name. */
@@ -50,6 +58,7 @@ public final class Metric {
   public boolean equals(@Nullable Object other) {
     return other instanceof Metric that
         && name.equals(that.name)
+        && description.equals(that.description)
         && tags.equals(that.tags)
         && kind.equals(that.kind)
         && value == that.value;
@@ -57,7 +66,7 @@ public final class Metric {
 
   @Override
   public int hashCode() {
-    return Objects.hash(name, tags, kind, value);
+    return Objects.hash(name, description, tags, kind, value);
   }
 
   @Override

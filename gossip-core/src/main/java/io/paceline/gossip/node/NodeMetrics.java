@@ -1,9 +1,9 @@
 package io.paceline.gossip.node;
 
-import static io.paceline.gossip.cluster.Metric.Kind.BUCKET;
-import static io.paceline.gossip.cluster.Metric.Kind.COUNTER;
-import static io.paceline.gossip.cluster.Metric.Kind.GAUGE;
-import static io.paceline.gossip.cluster.Metric.Kind.SUM_NANOS;
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+import static io.paceline.gossip.metrics.MetricFamily.histogram;
+import static io.paceline.gossip.metrics.MetricFamily.word;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.gossip.cluster.Member;
@@ -11,19 +11,99 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.engine.EngineMetrics;
 import io.paceline.gossip.message.MessageType;
+import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.replication.CatalogCounter;
+import io.paceline.gossip.serf.SerfDrop;
+import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.TrafficCounters;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Gathers the metrics of a node under their names. Not thread-safe. */
 public final class NodeMetrics {
-  private static final String GOSSIP = "paceline.gossip.";
+  private static final MetricFamily MEMBERS =
+      gauge("paceline.gossip.members", "Members in each status, including this node.")
+          .tag("status", MemberStatus.values());
+  private static final MetricFamily SUSPECTS =
+      gauge(
+          "paceline.gossip.members.suspect", "Members that are suspect and have not refuted yet.");
+  private static final MetricFamily HEALTH =
+      gauge(
+          "paceline.gossip.health",
+          "Local health score, from 0 (healthy) to 7. If it stays above 0, this process"
+              + " or its network is slow.");
+  private static final MetricFamily QUEUED =
+      gauge("paceline.gossip.queued", "Broadcasts that wait to be sent.")
+          .tag("queue", "membership", "intents", "queries", "events");
+  private static final MetricFamily SWIM =
+      counter("paceline.gossip.swim", "Events of the failure detector.")
+          .tag("event", SwimCounter.values());
+  private static final MetricFamily ROUND_TRIP =
+      histogram(
+          "paceline.gossip.round.trip", "Round-trip time of direct pings that were acked in time.");
+  private static final MetricFamily PUSH_PULLS =
+      counter(
+              "paceline.gossip.push.pulls",
+              "Push/pulls (exchanges of the full state) that this node started.")
+          .tag("result", "merged", "failed");
+  private static final MetricFamily USER_EVENTS =
+      counter("paceline.gossip.user.events", "User events that were delivered at this node.");
+  private static final MetricFamily QUERIES =
+      counter(
+              "paceline.gossip.queries",
+              "Gossip queries that the local application received or sent.")
+          .tag("direction", "in", "out");
+
+  private static final MetricFamily PACKETS =
+      counter("paceline.gossip.packets", "Gossip datagrams.").tag("direction", "in", "out");
+  private static final MetricFamily PACKET_BYTES =
+      counter(
+              "paceline.gossip.packet.bytes",
+              "Bytes of gossip datagrams, without UDP and IP headers.")
+          .tag("direction", "in", "out");
+  private static final MetricFamily STREAM_BYTES =
+      counter(
+              "paceline.gossip.stream.bytes",
+              "Bytes of gossip over TCP, without TCP and IP headers.")
+          .tag("direction", "in", "out");
+  private static final MetricFamily MESSAGES =
+      counter("paceline.gossip.messages", "Gossip messages, in datagrams and over TCP.")
+          .tag("direction", "in", "out")
+          .tag("type", MessageType.values());
+  private static final MetricFamily DROPPED =
+      counter(
+              "paceline.gossip.dropped",
+              "Messages of the Serf layer (intents, events, queries) that were dropped.")
+          .tag("reason", SerfDrop.values());
+  private static final MetricFamily FAULTS =
+      counter(
+              "paceline.gossip.faults",
+              "Faults at the gossip and WAN ports. The kind is a phrase such as 'malformed"
+                  + " packet: UNDECRYPTABLE', and appears when it first occurs. A kind that begins"
+                  + " with 'bug:' is a bug in Paceline.")
+          .tag("kind");
+
+  private static final MetricFamily FRESHNESS =
+      gauge(
+              "paceline.catalog.freshness",
+              "1 for the state that the gossip catalog is in, and 0 for the other states.")
+          .tag("state", Freshness.State.values());
+  private static final MetricFamily STALENESS =
+      gauge(
+          "paceline.catalog.staleness.seconds",
+          "How long the gossip catalog has been stale; otherwise 0.");
+  private static final MetricFamily CATALOG =
+      counter("paceline.catalog", "Events of the catalog's replication.")
+          .tag("event", CatalogCounter.values());
+  private static final MetricFamily CHECK_WATCHES_REFUSED =
+      counter(
+          "paceline.checks.watches.refused",
+          "Times that a health check could not keep a connection open to notice a"
+              + " crash, because too many other checks do.");
 
   private final List<Metric> metrics = new ArrayList<>();
 
@@ -33,47 +113,39 @@ public final class NodeMetrics {
     gathered.addEngine(engine);
     gathered.addMembers(members);
     gathered.addFreshness(catalog.snapshot().freshness());
-    gathered.add(
-        "paceline.checks.watches.refused", Map.of(), COUNTER, catalog.checkWatchesRefused());
+    gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
-    driver.faults().forEach((kind, count) -> gathered.count("faults", "kind", kind, count));
+    driver.faults().forEach((kind, count) -> gathered.add(FAULTS, count, kind));
     return List.copyOf(gathered.metrics);
   }
 
   private void addEngine(EngineMetrics engine) {
-    engine.swim().forEach((counter, count) -> count("swim", "event", word(counter), count));
-    engine.dropped().forEach((reason, count) -> count("dropped", "reason", word(reason), count));
-    engine
-        .catalog()
-        .forEach(
-            (counter, count) ->
-                add("paceline.catalog", Map.of("event", word(counter)), COUNTER, count));
-    engine
-        .queued()
-        .forEach((queue, size) -> add(GOSSIP + "queued", Map.of("queue", queue), GAUGE, size));
-    add(GOSSIP + "health", Map.of(), GAUGE, engine.healthScore());
+    engine.swim().forEach((counter, count) -> add(SWIM, count, word(counter)));
+    engine.dropped().forEach((reason, count) -> add(DROPPED, count, word(reason)));
+    engine.catalog().forEach((counter, count) -> add(CATALOG, count, word(counter)));
+    engine.queued().forEach((queue, size) -> add(QUEUED, size, queue));
+    add(HEALTH, engine.healthScore());
     addTally(engine.tally());
   }
 
   private void addTally(EngineMetrics.Tally tally) {
-    add(GOSSIP + "user.events", Map.of(), COUNTER, tally.userEvents());
-    count("queries", "direction", "in", tally.queriesReceived());
-    count("queries", "direction", "out", tally.queriesAsked());
-    count("push.pulls", "result", "merged", tally.pushPullsMerged());
-    count("push.pulls", "result", "failed", tally.pushPullsFailed());
+    add(USER_EVENTS, tally.userEvents());
+    add(QUERIES, tally.queriesReceived(), "in");
+    add(QUERIES, tally.queriesAsked(), "out");
+    add(PUSH_PULLS, tally.pushPullsMerged(), "merged");
+    add(PUSH_PULLS, tally.pushPullsFailed(), "failed");
     addRoundTrips(tally.roundTrips());
   }
 
   private void addRoundTrips(EngineMetrics.RoundTrips trips) {
-    String name = GOSSIP + "round.trip";
     for (int i = 0; i < trips.atMost().size(); i++) {
       long nanos = EngineMetrics.RoundTrips.BOUNDS_NANOS.get(i);
       String seconds = BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString();
-      add(name, Map.of("le", seconds), BUCKET, trips.atMost().get(i));
+      add(ROUND_TRIP, trips.atMost().get(i), seconds);
     }
-    add(name, Map.of("le", "+Inf"), BUCKET, trips.count());
-    add(name, Map.of(), SUM_NANOS, trips.sumNanos());
+    add(ROUND_TRIP, trips.count(), "+Inf");
+    metrics.add(ROUND_TRIP.sum(trips.sumNanos()));
   }
 
   private void addMembers(List<Member> members) {
@@ -86,40 +158,27 @@ public final class NodeMetrics {
       counts.merge(member.status(), 1, Integer::sum);
       suspect += member.suspect() ? 1 : 0;
     }
-    counts.forEach(
-        (status, count) -> add(GOSSIP + "members", Map.of("status", status.text()), GAUGE, count));
-    add(GOSSIP + "members.suspect", Map.of(), GAUGE, suspect);
+    counts.forEach((status, count) -> add(MEMBERS, count, word(status)));
+    add(SUSPECTS, suspect);
   }
 
   private void addFreshness(Freshness catalog) {
     for (Freshness.State state : Freshness.State.values()) {
-      long value = state == catalog.state() ? 1 : 0;
-      add("paceline.catalog.freshness", Map.of("state", word(state)), GAUGE, value);
+      add(FRESHNESS, state == catalog.state() ? 1 : 0, word(state));
     }
-    add("paceline.catalog.staleness.seconds", Map.of(), GAUGE, catalog.age().toSeconds());
+    add(STALENESS, catalog.age().toSeconds());
   }
 
   private void addTraffic(String direction, TrafficCounters traffic) {
-    count("packets", "direction", direction, traffic.packets());
-    count("packet.bytes", "direction", direction, traffic.packetBytes());
-    count("stream.bytes", "direction", direction, traffic.streamBytes());
+    add(PACKETS, traffic.packets(), direction);
+    add(PACKET_BYTES, traffic.packetBytes(), direction);
+    add(STREAM_BYTES, traffic.streamBytes(), direction);
     for (MessageType type : MessageType.values()) {
-      Map<String, String> tags = new LinkedHashMap<>();
-      tags.put("direction", direction);
-      tags.put("type", word(type));
-      add(GOSSIP + "messages", tags, COUNTER, traffic.messages(type));
+      add(MESSAGES, traffic.messages(type), direction, word(type));
     }
   }
 
-  private void count(String name, String tag, String value, long count) {
-    add(GOSSIP + name, Map.of(tag, value), COUNTER, count);
-  }
-
-  private void add(String name, Map<String, String> tags, Metric.Kind kind, long value) {
-    metrics.add(Metric.of(name, tags, kind, value));
-  }
-
-  private static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
+  private void add(MetricFamily family, long value, String... tagValues) {
+    metrics.add(family.of(value, tagValues));
   }
 }

@@ -2,32 +2,36 @@ package io.paceline.gossip.replication;
 
 /** The catalog's traffic counters; see {@link CatalogProtocol#counters}. */
 public enum CatalogCounter {
-  /** Messages dropped because their bytes break the protocol. */
-  MALFORMED,
-  /** Messages dropped because their version or kind is not known here. */
-  UNKNOWN_KIND,
-  /** Messages dropped because no capable member of that name is known. */
-  UNKNOWN_SENDER,
-  /** Blocks dropped because their owner is not alive or suspect here. */
-  UNKNOWN_OWNER,
-  /** Blocks rejected because their owner, or all owners together, would exceed their limit. */
-  REFUSED,
-  /** Attempts to change the services of this node that would have exceeded a limit. */
-  RESERVATIONS_REFUSED,
-  /**
-   * Messages not sent in fragments because too many transfers were running; a digest repairs it.
-   */
-  TRANSFERS_DROPPED,
-  /** Records stored but hidden, because this version does not understand them. */
-  NOT_UNDERSTOOD,
-  /** Digests sent. */
-  DIGESTS_SENT,
-  /** Datagrams sent. */
-  PACKETS_SENT,
-  /** Messages sent by stream. */
-  STREAMS_SENT,
-  /** Bytes sent in datagrams, on streams and piggybacked. */
-  BYTES_SENT,
-  /** Times that the local log had to start a new epoch, because a peer knew a later one. */
-  EPOCHS_RAISED
+  MALFORMED("Messages that were dropped, because they break the protocol."),
+  UNKNOWN_KIND("Messages that were dropped, because their version or kind is unknown."),
+  UNKNOWN_SENDER(
+      "Messages that were dropped, because the sender is no known member with a" + " catalog."),
+  UNKNOWN_OWNER("Changes that were dropped, because their owner is neither alive nor suspect."),
+  REFUSED(
+      "Changes of peers that were rejected at a limit. The services that they"
+          + " concern are stale meanwhile."),
+  RESERVATIONS_REFUSED(
+      "Attempts to change this node's services beyond a limit. A group of changes"
+          + " is tried again in smaller groups, so one change may count several times."),
+  TRANSFERS_DROPPED(
+      "Large messages that were not sent, because too many transfers were running."
+          + " The next digest repairs this."),
+  NOT_UNDERSTOOD("Records that are stored but hidden, because this version cannot decode them."),
+  DIGESTS_SENT("Digests that were sent. Members compare digests to find missing changes."),
+  PACKETS_SENT("Datagrams that were sent."),
+  STREAMS_SENT("Messages that were sent over TCP."),
+  BYTES_SENT("Bytes that were sent: in datagrams, over TCP and piggybacked."),
+  EPOCHS_RAISED(
+      "Times that this node started a new epoch of its log, because a peer knew a" + " later one.");
+
+  private final String description;
+
+  CatalogCounter(String description) {
+    this.description = description;
+  }
+
+  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  public String description() {
+    return description;
+  }
 }

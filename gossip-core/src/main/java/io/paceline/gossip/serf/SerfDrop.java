@@ -2,18 +2,22 @@ package io.paceline.gossip.serf;
 
 /** Why a message of a peer was dropped. Each is counted; none changes anything else. */
 public enum SerfDrop {
-  /** It cannot be decoded. */
-  MALFORMED,
-  /** Its Lamport time is beyond what any honest clock can have reached. */
-  IMPLAUSIBLE_TIME,
-  /** An event or query that is too old for duplicate detection. */
-  OLD,
-  /** Larger than peers may send. */
-  OVERSIZED,
-  /** It exceeds the limit of a buffer. */
-  EXCESS,
-  /** It requests a message to an address that belongs to no member. */
-  NON_MEMBER,
-  /** A response that matches no running query. */
-  UNSOLICITED
+  MALFORMED("The message cannot be decoded."),
+  IMPLAUSIBLE_TIME("Its Lamport time is higher than any correct clock can be."),
+  OLD("The event or query is too old for duplicate detection."),
+  OVERSIZED("The message exceeds the size limit."),
+  EXCESS("The buffer that tracks such messages is full."),
+  NON_MEMBER("It asks this node to send a message to an address that no member has."),
+  UNSOLICITED("It is a response, but no matching query is running.");
+
+  private final String description;
+
+  SerfDrop(String description) {
+    this.description = description;
+  }
+
+  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  public String description() {
+    return description;
+  }
 }

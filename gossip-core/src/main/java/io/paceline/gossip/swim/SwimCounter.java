@@ -2,56 +2,51 @@ package io.paceline.gossip.swim;
 
 /** The monotonic counters of the SWIM engine. */
 public enum SwimCounter {
-  /** Rounds that ended with the direct ack in time. */
-  PROBES_ACKED,
-  /** Rounds that ended with a late or indirect ack. */
-  PROBES_ACKED_INDIRECTLY,
-  /** Rounds acked only over TCP, which indicates UDP loss between this node and the member. */
-  PROBES_ACKED_BY_TCP,
-  /** Rounds without any ack. */
-  PROBES_FAILED,
-  /** Probes out of turn, because a call to one of the member's instances failed. */
-  PROBES_REQUESTED,
-  /** Members that became suspect. */
-  SUSPICIONS_RAISED,
-  /** Suspects that proved to be alive. */
-  SUSPICIONS_REFUTED,
-  /** Watches that the watched peer has accepted, including renewals. */
-  WATCHES_OPENED,
-  /** Watches that ended without a leave, through a crash or a fault of the network. */
-  WATCHES_BROKEN,
-  /** Watches of peers that were closed, because there were too many. */
-  WATCHES_EVICTED,
-  /** Broken watches and crash reports that an ack of the member disproved. */
-  CRASHES_DISPROVED,
-  /** Crash reports that were not checked, because too many arrived. */
-  CRASH_REPORTS_REFUSED,
-  /** Members whose instances were hidden on evidence of a crash. */
-  CRASHES,
-  /** Claims about the local member that it had to refute. */
-  REFUTATIONS,
-  /** Members declared dead, by this node or by a peer. */
-  DEATHS,
-  /** Members that left gracefully. */
-  LEAVES,
-  /** Implausible alive messages: see {@link SwimLimits}. */
-  IMPLAUSIBLE_CLAIMS,
-  /** Members that were asked for their incarnation, which only forged claims make necessary. */
-  INCARNATIONS_CHECKED,
-  /** Claims of a known name at another address that were rejected. */
-  CONFLICTS,
-  /** Claims about members that the allow-list or the accept hook rejected. */
-  CLAIMS_REFUSED,
-  /** Incoming or outgoing joins that the merge hook rejected. */
-  MERGES_REFUSED,
-  /** New members rejected because the table is full. */
-  MEMBERS_REFUSED,
-  /** New names dropped without a ping, because too many arrived at once. */
-  UNVERIFIED_MEMBERS_REFUSED,
-  /** New names dropped because they did not ack in time. */
-  UNVERIFIED_MEMBERS_EXPIRED,
-  /** Indirect ping requests rejected because there were too many. */
-  INDIRECT_PINGS_REFUSED,
-  /** Pauses of this process that lasted as long as a probe may take. */
-  STALLS
+  PROBES_ACKED("Probes that got a direct ack in time."),
+  PROBES_ACKED_INDIRECTLY("Probes that got a late ack, or an ack through another member."),
+  PROBES_ACKED_BY_TCP("Probes that were acked only over TCP, because UDP packets were lost."),
+  PROBES_FAILED("Probes that got no ack."),
+  PROBES_REQUESTED("Extra probes of a member, because a call to one of its instances failed."),
+  SUSPICIONS_RAISED("Members that became suspect."),
+  SUSPICIONS_REFUTED("Suspect members that proved to be alive."),
+  WATCHES_OPENED(
+      "Watches that a peer accepted, including renewals. A watch is an idle"
+          + " connection that breaks when the peer crashes."),
+  WATCHES_BROKEN(
+      "Watches that ended without a leave: the peer crashed, or the network reset"
+          + " the connection."),
+  WATCHES_EVICTED("Watches of peers that this node closed, because there were too many."),
+  CRASHES_DISPROVED(
+      "Broken watches and crash reports about a member that still acked. A steady"
+          + " rate points to a firewall or proxy that resets idle connections."),
+  CRASH_REPORTS_REFUSED("Crash reports that were not checked, because too many arrived."),
+  CRASHES("Members whose instances were hidden on evidence of a crash."),
+  REFUTATIONS("Claims about this node that it had to refute, such as a suspicion."),
+  DEATHS("Members that were declared dead, by this node or by a peer."),
+  LEAVES("Members that left gracefully."),
+  IMPLAUSIBLE_CLAIMS("Alive messages with invalid values."),
+  INCARNATIONS_CHECKED(
+      "Members that were asked for their incarnation. Only forged messages make"
+          + " this necessary."),
+  CONFLICTS("Rejected claims that a known member has another address."),
+  CLAIMS_REFUSED("Members that the allow-list or the accept hook rejected."),
+  MERGES_REFUSED("Incoming or outgoing joins that the merge hook rejected."),
+  MEMBERS_REFUSED("New members that were rejected, because the member table was full."),
+  UNVERIFIED_MEMBERS_REFUSED(
+      "New members that were dropped without a ping, because too many arrived at" + " once."),
+  UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped, because they did not ack in time."),
+  INDIRECT_PINGS_REFUSED(
+      "Requests for an indirect ping that were rejected, because there were too" + " many."),
+  STALLS("Pauses of this process that lasted as long as a probe may take.");
+
+  private final String description;
+
+  SwimCounter(String description) {
+    this.description = description;
+  }
+
+  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  public String description() {
+    return description;
+  }
 }

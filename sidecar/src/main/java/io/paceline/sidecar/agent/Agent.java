@@ -3,17 +3,12 @@ package io.paceline.sidecar.agent;
 import io.paceline.AgentlessConfig;
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
-import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ServiceView;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.MdnsStatus;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
@@ -224,73 +219,11 @@ public final class Agent implements AutoCloseable {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name()));
     metrics.addAll(certificates.metrics());
     metrics.addAll(pods.metrics());
-    httpFaults
-        .counts()
-        .forEach(
-            (kind, count) ->
-                metrics.add(
-                    Metric.of(
-                        "paceline.http.faults", Map.of("kind", kind), Metric.Kind.COUNTER, count)));
+    metrics.addAll(HttpMetrics.of(httpFaults));
     paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
-    paceline.consul().ifPresent(consul -> addMetrics(consul, metrics));
-    paceline.mdns().ifPresent(mdns -> addMetrics(mdns.status(), metrics));
+    paceline.consul().ifPresent(consul -> metrics.addAll(ConsulMetrics.of(consul)));
+    paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns.status())));
     return metrics;
-  }
-
-  private static void addMetrics(MdnsStatus mdns, List<Metric> metrics) {
-    metrics.add(
-        Metric.of("paceline.mdns.imports.dropped", Map.of(), Metric.Kind.COUNTER, mdns.dropped()));
-    metrics.add(
-        Metric.of(
-            "paceline.mdns.browser.overflows", Map.of(), Metric.Kind.COUNTER, mdns.overflows()));
-    metrics.add(
-        Metric.of("paceline.mdns.rejected", Map.of(), Metric.Kind.GAUGE, mdns.rejected().size()));
-  }
-
-  /** The age of the oldest data, or else of the last contact with a leader. */
-  private static Duration staleness(CatalogSnapshot consul) {
-    return consul.services().stream()
-        .map(ServiceView::freshness)
-        .reduce(consul.sourceFreshness(), Freshness::and)
-        .age();
-  }
-
-  /** They are listed in {@code docs/reference/metrics.md}. */
-  private static void addMetrics(ConsulIntegration consul, List<Metric> metrics) {
-    metrics.add(metric("requests", Map.of(), Metric.Kind.COUNTER, consul.servers().requests()));
-    consul
-        .registration()
-        .map(own -> own.state().registered() ? 1 : 0)
-        .ifPresent(
-            registered ->
-                metrics.add(metric("registered", Map.of(), Metric.Kind.GAUGE, registered)));
-    consul
-        .catalog()
-        .map(read -> read.snapshot())
-        .ifPresent(
-            read -> {
-              long seconds = staleness(read).toSeconds();
-              int all = read.freshness().isUnknown() ? 0 : 1;
-              metrics.add(metric("staleness.seconds", Map.of(), Metric.Kind.GAUGE, seconds));
-              metrics.add(metric("following.all", Map.of(), Metric.Kind.GAUGE, all));
-            });
-    consul
-        .reaper()
-        .map(DeadPeerReaper::counts)
-        .ifPresent(
-            done -> {
-              metrics.add(peers("turned_critical", done.markedCritical()));
-              metrics.add(peers("removed", done.removed()));
-            });
-  }
-
-  private static Metric peers(String event, int count) {
-    return metric("dead.peers", Map.of("event", event), Metric.Kind.COUNTER, count);
-  }
-
-  private static Metric metric(
-      String name, Map<String, String> tags, Metric.Kind kind, long value) {
-    return Metric.of("paceline.consul." + name, tags, kind, value);
   }
 
   private void logHints(AgentOptions options) {

@@ -8,7 +8,6 @@ import io.paceline.kubernetes.KubernetesPods;
 import io.paceline.kubernetes.PodsConfig;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -41,27 +40,8 @@ final class AgentPods implements AutoCloseable {
     }
   }
 
-  /** They are listed in {@code docs/reference/metrics.md}. */
   List<Metric> metrics() {
-    if (pods == null) {
-      return List.of();
-    }
-    KubernetesPods.Status status = pods.status();
-    return List.of(
-        pods("registered", status.registered()),
-        pods("invalid", status.invalid()),
-        pods("refused", status.refused()),
-        metric("pods.ignored", Metric.Kind.COUNTER, status.ignored()),
-        metric("failures", Metric.Kind.COUNTER, status.failures()),
-        metric("staleness.seconds", Metric.Kind.GAUGE, status.outOfContact().toSeconds()));
-  }
-
-  private static Metric pods(String state, long count) {
-    return Metric.of("paceline.kubernetes.pods", Map.of("state", state), Metric.Kind.GAUGE, count);
-  }
-
-  private static Metric metric(String name, Metric.Kind kind, long value) {
-    return Metric.of("paceline.kubernetes." + name, Map.of(), kind, value);
+    return pods == null ? List.of() : PodMetrics.of(pods.status());
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.paceline.sidecar.agent;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.transport.CertificateMetrics;
+import io.paceline.gossip.metrics.CertificateMetrics;
 import io.paceline.tls.PemTls;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,45 +1,87 @@
 package io.paceline.sidecar.agent;
 
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+
 import io.paceline.dns.DnsStatistics;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;
-import java.util.Map;
 
-/** The counters of the DNS server as metrics; {@code docs/reference/metrics.md} lists them. */
+/** The counters of the DNS server as metrics. */
 final class DnsMetrics {
+  private static final MetricFamily QUERIES =
+      counter(
+              "paceline.dns.queries",
+              "DNS messages that were received. The transport tcp includes TLS.")
+          .tag("transport", "udp", "tcp");
+  private static final MetricFamily ERRORS =
+      counter(
+              "paceline.dns.errors",
+              "Error responses to queries, except those that were relayed from a recursor.")
+          .tag("rcode", "formerr", "servfail", "nxdomain", "refused");
+  private static final MetricFamily CACHE_HITS =
+      counter("paceline.dns.cache.hits", "Responses that were built from cached records.");
+  private static final MetricFamily FORWARDED =
+      counter("paceline.dns.forwarded", "Queries that were forwarded to a recursor.");
+  private static final MetricFamily STALE =
+      counter(
+          "paceline.dns.stale",
+          "Responses that were marked as stale, or were SERVFAIL, because the catalog"
+              + " was not current.");
+  private static final MetricFamily TRUNCATED =
+      counter(
+          "paceline.dns.truncated", "Responses that were truncated, because they were too large.");
+  private static final MetricFamily DROPPED =
+      counter(
+          "paceline.dns.dropped",
+          "Messages that were ignored, because they were too short or were responses.");
+  private static final MetricFamily RATE_LIMITED =
+      counter("paceline.dns.rate.limited", "Responses that the rate limit dropped or emptied.");
+  private static final MetricFamily SENDS_FAILED =
+      counter(
+          "paceline.dns.sends.failed",
+          "UDP responses that the operating system did not send, for example for lack"
+              + " of a route.");
+  private static final MetricFamily BUGS =
+      counter("paceline.dns.bugs", "Messages that failed because of a bug in Paceline.");
+  private static final MetricFamily UPDATES =
+      counter("paceline.dns.updates", "DNS updates. The result rejected includes signed queries.")
+          .tag("result", "applied", "rejected");
+  private static final MetricFamily CONNECTIONS =
+      counter(
+              "paceline.dns.connections",
+              "TCP and TLS connections. At a limit, an idle connection is evicted; if there"
+                  + " is none, the new one is rejected.")
+          .tag("event", "accepted", "rejected", "evicted", "timed_out");
+  private static final MetricFamily HANDSHAKES =
+      counter("paceline.dns.tls.handshakes", "Handshakes of DNS over TLS.")
+          .tag("result", "completed", "failed");
+
   private DnsMetrics() {}
 
   static List<Metric> of(DnsStatistics dns) {
     return List.of(
-        counter("queries", "transport", "udp", dns.udpQueries()),
-        counter("queries", "transport", "tcp", dns.tcpQueries()),
-        counter("errors", "rcode", "formerr", dns.malformed()),
-        counter("errors", "rcode", "servfail", dns.servfail()),
-        counter("errors", "rcode", "nxdomain", dns.nxdomain()),
-        counter("errors", "rcode", "refused", dns.refused()),
-        counter("cache.hits", dns.cacheHits()),
-        counter("forwarded", dns.forwarded()),
-        counter("stale", dns.stale()),
-        counter("truncated", dns.truncated()),
-        counter("dropped", dns.dropped()),
-        counter("rate.limited", dns.rateLimited()),
-        counter("sends.failed", dns.sendsFailed()),
-        counter("bugs", dns.failures()),
-        counter("updates", "result", "applied", dns.updates()),
-        counter("updates", "result", "rejected", dns.updatesRejected()),
-        counter("connections", "event", "accepted", dns.connections()),
-        counter("connections", "event", "rejected", dns.connectionsRejected()),
-        counter("connections", "event", "evicted", dns.connectionsEvicted()),
-        counter("connections", "event", "timed_out", dns.connectionsTimedOut()),
-        counter("tls.handshakes", "result", "completed", dns.tlsHandshakes()),
-        counter("tls.handshakes", "result", "failed", dns.tlsHandshakesFailed()));
-  }
-
-  private static Metric counter(String name, long count) {
-    return Metric.of("paceline.dns." + name, Map.of(), Metric.Kind.COUNTER, count);
-  }
-
-  private static Metric counter(String name, String tag, String value, long count) {
-    return Metric.of("paceline.dns." + name, Map.of(tag, value), Metric.Kind.COUNTER, count);
+        QUERIES.of(dns.udpQueries(), "udp"),
+        QUERIES.of(dns.tcpQueries(), "tcp"),
+        ERRORS.of(dns.malformed(), "formerr"),
+        ERRORS.of(dns.servfail(), "servfail"),
+        ERRORS.of(dns.nxdomain(), "nxdomain"),
+        ERRORS.of(dns.refused(), "refused"),
+        CACHE_HITS.of(dns.cacheHits()),
+        FORWARDED.of(dns.forwarded()),
+        STALE.of(dns.stale()),
+        TRUNCATED.of(dns.truncated()),
+        DROPPED.of(dns.dropped()),
+        RATE_LIMITED.of(dns.rateLimited()),
+        SENDS_FAILED.of(dns.sendsFailed()),
+        BUGS.of(dns.failures()),
+        UPDATES.of(dns.updates(), "applied"),
+        UPDATES.of(dns.updatesRejected(), "rejected"),
+        CONNECTIONS.of(dns.connections(), "accepted"),
+        CONNECTIONS.of(dns.connectionsRejected(), "rejected"),
+        CONNECTIONS.of(dns.connectionsEvicted(), "evicted"),
+        CONNECTIONS.of(dns.connectionsTimedOut(), "timed_out"),
+        HANDSHAKES.of(dns.tlsHandshakes(), "completed"),
+        HANDSHAKES.of(dns.tlsHandshakesFailed(), "failed"));
   }
 }

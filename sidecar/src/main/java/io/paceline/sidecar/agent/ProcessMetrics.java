@@ -1,6 +1,10 @@
 package io.paceline.sidecar.agent;
 
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,43 +12,42 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Standard process metrics, named as in the Prometheus client libraries, and {@code target_info}
  * with OpenTelemetry's resource attributes.
  */
 final class ProcessMetrics {
+  private static final MetricFamily TARGET =
+      gauge(
+              "target.info",
+              "Always 1. The labels are OpenTelemetry's resource attributes: the product,"
+                  + " the node's name and the agent's version.")
+          .tag("service_name", "paceline")
+          .tag("service_instance_id")
+          .tag("service_version");
+  private static final MetricFamily CPU =
+      counter("process.cpu.seconds", "CPU time that the agent has used, in whole seconds.");
+  private static final MetricFamily START =
+      gauge("process.start.time.seconds", "When the agent started, in Unix time.");
+  private static final MetricFamily MEMORY =
+      gauge("process.resident.memory.bytes", "Resident memory of the agent. Only on Linux.");
+
   private static final Path STATUS = Path.of("/proc/self/status");
 
   private ProcessMetrics() {}
 
   static List<Metric> of(String node) {
     ProcessHandle.Info process = ProcessHandle.current().info();
-    Map<String, String> resource =
-        Map.of(
-            "service_name",
-            "paceline",
-            "service_instance_id",
-            node,
-            "service_version",
-            AgentVersion.text());
     List<Metric> metrics = new ArrayList<>();
-    metrics.add(Metric.of("target.info", resource, Metric.Kind.GAUGE, 1));
+    metrics.add(TARGET.of(1, "paceline", node, AgentVersion.text()));
     process
         .totalCpuDuration()
         .map(Duration::toSeconds)
-        .ifPresent(time -> metrics.add(metric("process.cpu.seconds", Metric.Kind.COUNTER, time)));
-    process
-        .startInstant()
-        .map(Instant::getEpochSecond)
-        .ifPresent(at -> metrics.add(metric("process.start.time.seconds", Metric.Kind.GAUGE, at)));
+        .ifPresent(time -> metrics.add(CPU.of(time)));
+    process.startInstant().map(Instant::getEpochSecond).ifPresent(at -> metrics.add(START.of(at)));
     residentBytes(metrics);
     return metrics;
-  }
-
-  private static Metric metric(String name, Metric.Kind kind, long value) {
-    return Metric.of(name, Map.of(), kind, value);
   }
 
   /** Available on Linux only. */
@@ -53,7 +56,7 @@ final class ProcessMetrics {
       for (String line : Files.readAllLines(STATUS)) {
         if (line.startsWith("VmRSS:")) {
           long kibibytes = Long.parseLong(line.replaceAll("\\D", ""));
-          metrics.add(metric("process.resident.memory.bytes", Metric.Kind.GAUGE, kibibytes << 10));
+          metrics.add(MEMORY.of(kibibytes << 10));
         }
       }
     } catch (IOException e) {

@@ -58,7 +58,7 @@ final class PrometheusScrape {
   private MetricSnapshot family(List<Metric> same) {
     Metric first = same.get(0);
     String name = first.name().replace('.', '_');
-    String help = first.name() + ", explained in docs/reference/metrics.md";
+    String help = first.description();
     return switch (first.kind()) {
       case COUNTER -> counter(CounterSnapshot.builder().name(name).help(help), same);
       case GAUGE ->

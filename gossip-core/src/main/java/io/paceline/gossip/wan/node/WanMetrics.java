@@ -1,7 +1,12 @@
 package io.paceline.gossip.wan.node;
 
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.duration;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.gossip.wan.Wan;
 import io.paceline.gossip.wan.WanStatus;
 import java.time.Duration;
@@ -15,7 +20,58 @@ import java.util.stream.Stream;
 
 /** Gathers the metrics of links to other datacenters under their names. Not thread-safe. */
 public final class WanMetrics {
-  private static final String WAN = "paceline.wan.";
+  private static final MetricFamily MEMBERS =
+      gauge("paceline.wan.members", "Members of each datacenter, including the local one.")
+          .tag("datacenter");
+  private static final MetricFamily GATEWAYS =
+      gauge("paceline.wan.gateways", "Gateways of each datacenter, including the local one.")
+          .tag("datacenter");
+  private static final MetricFamily GATEWAY =
+      gauge("paceline.wan.gateway", "1 if this node is a gateway; otherwise 0.");
+  private static final MetricFamily SUBSCRIBERS =
+      gauge("paceline.wan.subscribers", "Members that this gateway serves.");
+  private static final MetricFamily STALE =
+      gauge(
+              "paceline.wan.stale",
+              "1 while the datacenter is unreachable or its catalog is not current, also"
+                  + " after its instances were removed; otherwise 0.")
+          .tag("datacenter");
+  private static final MetricFamily UNKNOWN =
+      gauge(
+          "paceline.wan.datacenters.unknown",
+          "1 until this node has learned which datacenters are linked; then 0. After an"
+              + " hour, a join address that never responded counts only as a problem.");
+  private static final MetricFamily PROBLEMS =
+      gauge(
+          "paceline.wan.problems",
+          "Problems that 'paceline datacenters' lists, such as an invalid certificate"
+              + " or a failing link. Each counts until a minute after it has ended.");
+  private static final MetricFamily LIMITS_REACHED =
+      counter(
+          "paceline.wan.limits.reached",
+          "Times that a datacenter, service or instance was not passed on because of a"
+              + " limit. The log names it.");
+  private static final MetricFamily ROUND_TRIP =
+      duration(
+              "paceline.wan.round.trip",
+              "Measured round-trip time to the datacenter, summed over all links on the" + " path.")
+          .tag("datacenter");
+  private static final MetricFamily LAG =
+      duration(
+              "paceline.wan.lag",
+              "How far the imported state is behind: half the round-trip time, or its age"
+                  + " while the datacenter is stale.")
+          .tag("datacenter");
+  private static final MetricFamily IMPORTED =
+      gauge(
+              "paceline.wan.imported.services",
+              "Imported services that have an instance in the datacenter.")
+          .tag("datacenter");
+  private static final MetricFamily LINK_BYTES =
+      counter("paceline.wan.link.bytes", "Bytes of each link since it was opened.")
+          .tag("datacenter")
+          .tag("peer")
+          .tag("direction", "in", "out");
 
   private final List<Metric> metrics = new ArrayList<>();
 
@@ -38,12 +94,11 @@ public final class WanMetrics {
       return List.of();
     }
     WanMetrics gathered = new WanMetrics();
-    gathered.gauge("gateway", Map.of(), status.isGateway() ? 1 : 0);
-    gathered.gauge("subscribers", Map.of(), status.subscribers());
-    gathered.gauge("problems", Map.of(), status.problems().size());
-    gathered.gauge("datacenters.unknown", Map.of(), known ? 0 : 1);
-    gathered.metrics.add(
-        Metric.of(WAN + "limits.reached", Map.of(), Metric.Kind.COUNTER, status.limitsReached()));
+    gathered.add(GATEWAY, status.isGateway() ? 1 : 0);
+    gathered.add(SUBSCRIBERS, status.subscribers());
+    gathered.add(PROBLEMS, status.problems().size());
+    gathered.add(UNKNOWN, known ? 0 : 1);
+    gathered.add(LIMITS_REACHED, status.limitsReached());
     gathered.addSize(status.datacenter(), status.members(), status.gateways());
     remotes.forEach(
         one -> gathered.addRemote(one, status.lag().getOrDefault(one.name(), Duration.ZERO)));
@@ -53,34 +108,31 @@ public final class WanMetrics {
   }
 
   private void addSize(String datacenter, int members, List<String> gateways) {
-    gauge("members", Map.of("datacenter", datacenter), members);
-    gauge("gateways", Map.of("datacenter", datacenter), gateways.size());
+    add(MEMBERS, members, datacenter);
+    add(GATEWAYS, gateways.size(), datacenter);
   }
 
   private void addRemote(RemoteDatacenter remote, Duration lag) {
-    addSize(remote.name(), remote.members(), remote.gateways());
-    Map<String, String> tags = Map.of("datacenter", remote.name());
-    gauge("stale", tags, remote.freshness().isCurrent() ? 0 : 1);
-    gauge("imported.services", tags, remote.catalog().services().size());
-    metrics.add(Metric.of(WAN + "lag", tags, Metric.Kind.GAUGE_NANOS, lag.toNanos()));
-    metrics.add(
-        Metric.of(WAN + "round.trip", tags, Metric.Kind.GAUGE_NANOS, remote.roundTrip().toNanos()));
+    String name = remote.name();
+    addSize(name, remote.members(), remote.gateways());
+    add(STALE, remote.freshness().isCurrent() ? 0 : 1, name);
+    add(IMPORTED, remote.catalog().services().size(), name);
+    add(LAG, lag.toNanos(), name);
+    add(ROUND_TRIP, remote.roundTrip().toNanos(), name);
   }
 
   /** Two gateways that dial each other have two links for a moment, but a series must be unique. */
   private void addBytes(
       List<WanStatus.Link> links, String direction, ToLongFunction<WanStatus.Link> bytes) {
-    Map<Map<String, String>, Long> sums = new LinkedHashMap<>();
+    record Peer(String datacenter, String name) {}
+    Map<Peer, Long> sums = new LinkedHashMap<>();
     for (WanStatus.Link link : links) {
-      var tags =
-          Map.of("datacenter", link.datacenter(), "peer", link.peer(), "direction", direction);
-      sums.merge(tags, bytes.applyAsLong(link), Long::sum);
+      sums.merge(new Peer(link.datacenter(), link.peer()), bytes.applyAsLong(link), Long::sum);
     }
-    sums.forEach(
-        (tags, sum) -> metrics.add(Metric.of(WAN + "link.bytes", tags, Metric.Kind.COUNTER, sum)));
+    sums.forEach((peer, sum) -> add(LINK_BYTES, sum, peer.datacenter(), peer.name(), direction));
   }
 
-  private void gauge(String name, Map<String, String> tags, long value) {
-    metrics.add(Metric.of(WAN + name, tags, Metric.Kind.GAUGE, value));
+  private void add(MetricFamily family, long value, String... tagValues) {
+    metrics.add(family.of(value, tagValues));
   }
 }

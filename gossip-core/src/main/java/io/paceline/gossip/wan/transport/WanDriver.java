@@ -9,7 +9,7 @@ import io.paceline.catalog.ListenException;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.transport.CertificateMetrics;
+import io.paceline.gossip.metrics.CertificateMetrics;
 import io.paceline.gossip.transport.EngineTimer;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.gossip.transport.NettyDriver;

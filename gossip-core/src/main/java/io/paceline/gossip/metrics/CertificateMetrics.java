@@ -1,24 +1,24 @@
-package io.paceline.gossip.transport;
+package io.paceline.gossip.metrics;
+
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.tls.PemTls;
 import java.util.List;
-import java.util.Map;
 
 /** The expiry of certificates as metrics, under one name for all their uses. */
 public final class CertificateMetrics {
+  private static final MetricFamily EXPIRY =
+      gauge("paceline.tls.expiry.timestamp.seconds", "When the certificate expires, in Unix time.")
+          .tag("use", "wan", "http", "dns", "consul")
+          .tag("certificate", "own", "ca");
+
   private CertificateMetrics() {}
 
   /** One gauge for the own certificate and one for the CA, as far as there are such files. */
   public static List<Metric> of(String use, PemTls files) {
     return files.expiries().entrySet().stream()
-        .map(
-            each ->
-                Metric.of(
-                    "paceline.tls.expiry.timestamp.seconds",
-                    Map.of("use", use, "certificate", each.getKey()),
-                    Metric.Kind.GAUGE,
-                    each.getValue().getEpochSecond()))
+        .map(each -> EXPIRY.of(each.getValue().getEpochSecond(), use, each.getKey()))
         .toList();
   }
 }

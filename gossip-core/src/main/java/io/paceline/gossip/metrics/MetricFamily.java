@@ -1,0 +1,94 @@
+package io.paceline.gossip.metrics;
+
+import io.paceline.collect.OrderedMap;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.cluster.Metric.Kind;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The one declaration of all metrics with the same name. It holds no value: components count in
+ * their own fields, and call {@link #of} only when the metrics are read. Immutable.
+ *
+ * <p>A family is a constant next to the code that reads its values. {@code
+ * docs/reference/metrics.md} is generated from these constants.
+ *
+ * @param name in Micrometer's dotted form
+ * @param description plain text, which becomes Prometheus' HELP and Micrometer's description
+ * @param tags the possible values of each tag; an empty list allows any value
+ */
+public record MetricFamily(
+    String name, Kind kind, String description, Map<String, List<String>> tags) {
+  public MetricFamily {
+    tags = OrderedMap.copyOf(tags);
+  }
+
+  public static MetricFamily counter(String name, String description) {
+    return new MetricFamily(name, Kind.COUNTER, description, Map.of());
+  }
+
+  public static MetricFamily gauge(String name, String description) {
+    return new MetricFamily(name, Kind.GAUGE, description, Map.of());
+  }
+
+  /** A gauge whose values are nanoseconds. */
+  public static MetricFamily duration(String name, String description) {
+    return new MetricFamily(name, Kind.GAUGE_NANOS, description, Map.of());
+  }
+
+  /** A histogram of durations: {@link #of} takes a bucket's count and its bound in seconds. */
+  public static MetricFamily histogram(String name, String description) {
+    return new MetricFamily(name, Kind.BUCKET, description, Map.of("le", List.of()));
+  }
+
+  /** This family with one more tag, which has one of these values, or any if none is given. */
+  public MetricFamily tag(String tag, String... values) {
+    Map<String, List<String>> more = new LinkedHashMap<>(tags);
+    more.put(tag, List.of(values));
+    return new MetricFamily(name, kind, description, more);
+  }
+
+  /** This family with one more tag, whose values are the {@link #word}s of an enum. */
+  public MetricFamily tag(String tag, Enum<?>[] values) {
+    return tag(tag, Arrays.stream(values).map(MetricFamily::word).toArray(String[]::new));
+  }
+
+  /** A constant as the value of a tag. */
+  public static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * One metric of this family.
+   *
+   * @param tagValues one for each tag, in the order of their declaration
+   * @throws IllegalArgumentException if they differ from the declaration
+   */
+  public Metric of(long value, String... tagValues) {
+    if (tagValues.length != tags.size()) {
+      throw undeclared(tagValues);
+    }
+    Map<String, String> tagged = new LinkedHashMap<>();
+    for (Map.Entry<String, List<String>> tag : tags.entrySet()) {
+      String given = tagValues[tagged.size()];
+      if (!tag.getValue().isEmpty() && !tag.getValue().contains(given)) {
+        throw undeclared(tagValues);
+      }
+      tagged.put(tag.getKey(), given);
+    }
+    return Metric.of(name, description, tagged, kind, value);
+  }
+
+  /** The sum of all observations of a {@link #histogram}. */
+  public Metric sum(long nanos) {
+    return Metric.of(name, description, Map.of(), Kind.SUM_NANOS, nanos);
+  }
+
+  private IllegalArgumentException undeclared(String[] tagValues) {
+    return new IllegalArgumentException(
+        "%s has the tags %s, but got the values %s".formatted(name, tags, List.of(tagValues)));
+  }
+}

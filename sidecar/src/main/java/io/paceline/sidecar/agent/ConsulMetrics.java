@@ -1,0 +1,76 @@
+package io.paceline.sidecar.agent;
+
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
+import io.paceline.ConsulIntegration;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceView;
+import io.paceline.consul.DeadPeerReaper;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The agent's use of Consul's servers as metrics. */
+final class ConsulMetrics {
+  private static final MetricFamily REGISTERED =
+      gauge(
+          "paceline.consul.registered",
+          "1 while all services of this agent are in Consul's catalog, as far as the"
+              + " agent knows; otherwise 0.");
+  private static final MetricFamily FOLLOWING_ALL =
+      gauge(
+          "paceline.consul.following.all",
+          "1 while the agent follows Consul's whole catalog, which is expensive for the"
+              + " servers; otherwise 0.");
+  private static final MetricFamily STALENESS =
+      gauge(
+          "paceline.consul.staleness.seconds",
+          "Age of the oldest data from Consul; 0 while all of it is current.");
+  private static final MetricFamily REQUESTS =
+      counter(
+          "paceline.consul.requests", "Requests to Consul's servers, including those that failed.");
+  private static final MetricFamily DEAD_PEERS =
+      counter(
+              "paceline.consul.dead.peers",
+              "Dead peers that this agent marked as critical in Consul, or removed from it.")
+          .tag("event", "turned_critical", "removed");
+
+  private ConsulMetrics() {}
+
+  static List<Metric> of(ConsulIntegration consul) {
+    List<Metric> metrics = new ArrayList<>();
+    metrics.add(REQUESTS.of(consul.servers().requests()));
+    consul
+        .registration()
+        .ifPresent(own -> metrics.add(REGISTERED.of(own.state().registered() ? 1 : 0)));
+    consul
+        .catalog()
+        .map(read -> read.snapshot())
+        .ifPresent(
+            read -> {
+              metrics.add(STALENESS.of(staleness(read).toSeconds()));
+              metrics.add(FOLLOWING_ALL.of(read.freshness().isUnknown() ? 0 : 1));
+            });
+    consul
+        .reaper()
+        .map(DeadPeerReaper::counts)
+        .ifPresent(
+            done -> {
+              metrics.add(DEAD_PEERS.of(done.markedCritical(), "turned_critical"));
+              metrics.add(DEAD_PEERS.of(done.removed(), "removed"));
+            });
+    return metrics;
+  }
+
+  /** The age of the oldest data, or else of the last contact with a leader. */
+  private static Duration staleness(CatalogSnapshot consul) {
+    return consul.services().stream()
+        .map(ServiceView::freshness)
+        .reduce(consul.sourceFreshness(), Freshness::and)
+        .age();
+  }
+}

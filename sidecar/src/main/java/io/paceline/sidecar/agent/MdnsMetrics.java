@@ -1,0 +1,34 @@
+package io.paceline.sidecar.agent;
+
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
+import io.paceline.dns.MdnsStatus;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
+import java.util.List;
+
+/** The state of multicast DNS as metrics. */
+final class MdnsMetrics {
+  private static final MetricFamily IMPORTS_DROPPED =
+      counter(
+          "paceline.mdns.imports.dropped",
+          "Instances on the link that were not imported because of a limit.");
+  private static final MetricFamily OVERFLOWS =
+      counter(
+          "paceline.mdns.browser.overflows",
+          "Responses and records that were dropped, because the browser's queue or"
+              + " cache was full.");
+  private static final MetricFamily REJECTED =
+      gauge(
+          "paceline.mdns.rejected", "Instances that cannot be published. The log has the reasons.");
+
+  private MdnsMetrics() {}
+
+  static List<Metric> of(MdnsStatus mdns) {
+    return List.of(
+        IMPORTS_DROPPED.of(mdns.dropped()),
+        OVERFLOWS.of(mdns.overflows()),
+        REJECTED.of(mdns.rejected().size()));
+  }
+}

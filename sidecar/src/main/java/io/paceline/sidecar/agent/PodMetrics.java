@@ -1,0 +1,45 @@
+package io.paceline.sidecar.agent;
+
+import static io.paceline.gossip.metrics.MetricFamily.counter;
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.kubernetes.KubernetesPods;
+import java.util.List;
+
+/** The state of the annotated pods of a Kubernetes node as metrics. */
+final class PodMetrics {
+  private static final MetricFamily PODS =
+      gauge(
+              "paceline.kubernetes.pods",
+              "Annotated pods of this Kubernetes node. An event on the pod says why it is"
+                  + " invalid or refused.")
+          .tag("state", "registered", "invalid", "refused");
+  private static final MetricFamily IGNORED =
+      counter(
+          "paceline.kubernetes.pods.ignored",
+          "Changes of pods that were ignored, because the Kubernetes node has too many"
+              + " annotated pods.");
+  private static final MetricFamily FAILURES =
+      counter(
+          "paceline.kubernetes.failures",
+          "Requests for pods that failed, and watches that ended early.");
+  private static final MetricFamily STALENESS =
+      gauge(
+          "paceline.kubernetes.staleness.seconds",
+          "Time since the agent noticed that it had lost the API server; 0 while it"
+              + " follows the pods.");
+
+  private PodMetrics() {}
+
+  static List<Metric> of(KubernetesPods.Status status) {
+    return List.of(
+        PODS.of(status.registered(), "registered"),
+        PODS.of(status.invalid(), "invalid"),
+        PODS.of(status.refused(), "refused"),
+        IGNORED.of(status.ignored()),
+        FAILURES.of(status.failures()),
+        STALENESS.of(status.outOfContact().toSeconds()));
+  }
+}

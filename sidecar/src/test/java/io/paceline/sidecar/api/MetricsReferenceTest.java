@@ -1,0 +1,147 @@
+package io.paceline.sidecar.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.replication.CatalogCounter;
+import io.paceline.gossip.serf.SerfDrop;
+import io.paceline.gossip.swim.SwimCounter;
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.GeneratedPage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Generates the tables of {@code docs/reference/metrics.md} from the declarations in the code. */
+class MetricsReferenceTest {
+  /** The metrics whose names match {@code prefixes}, a regular expression. */
+  private record Section(String title, String prefixes, String introduction) {
+    List<DeclaredMetric> metrics() {
+      return DeclaredMetric.ALL.stream()
+          .filter(metric -> metric.name().matches("(" + prefixes + ")_.*"))
+          .toList();
+    }
+  }
+
+  private static final List<Section> SECTIONS =
+      List.of(
+          new Section("Gossip", "paceline_gossip", "Every member has these metrics."),
+          new Section(
+              "Catalog",
+              "paceline_catalog|paceline_checks",
+              "Every member has these metrics. A catalog is [current, stale or"
+                  + " unknown](catalog.md#current-stale-or-unknown)."),
+          new Section(
+              "Linked datacenters",
+              "paceline_wan",
+              "A member has these metrics if it knows a gateway, a [linked"
+                  + " datacenter](../how-to/link-datacenters.md) or a problem with a link."),
+          new Section(
+              "Certificates",
+              "paceline_tls",
+              "There is one series for each certificate file and each CA file in use."),
+          new Section("DNS", "paceline_dns", "Every agent has these metrics."),
+          new Section("HTTP", "paceline_http", "An agent has this metric after its first fault."),
+          new Section(
+              "Multicast DNS",
+              "paceline_mdns",
+              "An agent with [`--mdns`](mdns.md) has these metrics."),
+          new Section(
+              "Consul",
+              "paceline_consul",
+              "An agent with [`--consul`](../how-to/replace-consul-agents.md) has these metrics."),
+          new Section(
+              "Kubernetes",
+              "paceline_kubernetes",
+              "An agent with [`--kubernetes-node`](../how-to/operate-in-kubernetes.md) has these"
+                  + " metrics."),
+          new Section("The agent's process", "process|target", "Every agent has these metrics."));
+
+  /** Tables for the metrics whose only label has values that need an explanation. */
+  private static final Map<String, String> VALUES =
+      Map.of(
+          "paceline_gossip_swim_total", rows(SwimCounter.values(), SwimCounter::description),
+          "paceline_gossip_dropped_total", rows(SerfDrop.values(), SerfDrop::description),
+          "paceline_catalog_total", rows(CatalogCounter.values(), CatalogCounter::description));
+
+  @Test
+  void the_page_is_generated_from_the_declarations() throws IOException {
+    assertThat(SECTIONS)
+        .flatMap(Section::metrics)
+        .containsExactlyInAnyOrderElementsOf(DeclaredMetric.ALL);
+    assertThat(DeclaredMetric.ALL).map(DeclaredMetric::name).doesNotHaveDuplicates();
+
+    String tables = SECTIONS.stream().map(MetricsReferenceTest::section).collect(joining("\n"));
+    GeneratedPage.assertCurrent(Path.of("../docs/reference/metrics.md"), "metrics", tables);
+  }
+
+  @Test
+  void a_real_scrape_has_only_declared_metrics_with_their_descriptions() throws IOException {
+    List<String> declared =
+        DeclaredMetric.ALL.stream()
+            .map(metric -> "# HELP " + metric.name() + " " + metric.family().description())
+            .toList();
+    try (Agent agent = Agents.start("n", "")) {
+      URI metrics = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/metrics");
+      try (InputStream scrape = metrics.toURL().openStream()) {
+        assertThat(new String(scrape.readAllBytes(), UTF_8).lines())
+            .filteredOn(line -> line.startsWith("# HELP"))
+            .isNotEmpty()
+            .isSubsetOf(declared);
+      }
+    }
+  }
+
+  private static String section(Section section) {
+    StringBuilder text = new StringBuilder();
+    text.append("## %s\n\n%s\n\n".formatted(section.title(), section.introduction()));
+    text.append("| name | type | labels | meaning |\n|---|---|---|---|\n");
+    for (DeclaredMetric metric : section.metrics()) {
+      String meaning = GeneratedPage.cell(metric.family().description());
+      text.append(
+          "| `%s` | %s | %s | %s |\n"
+              .formatted(metric.name(), metric.type(), labels(metric), meaning));
+    }
+    for (DeclaredMetric metric : section.metrics()) {
+      if (VALUES.containsKey(metric.name())) {
+        text.append(
+            "\n### `%s`\n\n| `%s` | meaning |\n|---|---|\n%s"
+                .formatted(metric.name(), onlyLabel(metric), VALUES.get(metric.name())));
+      }
+    }
+    return text.toString();
+  }
+
+  private static String labels(DeclaredMetric metric) {
+    if (VALUES.containsKey(metric.name())) {
+      return "`%s`: [see below](#%s)".formatted(onlyLabel(metric), metric.name());
+    }
+    return metric.family().tags().entrySet().stream()
+        .map(
+            tag ->
+                "`%s`".formatted(tag.getKey())
+                    + (tag.getValue().isEmpty() ? "" : ": " + String.join(", ", tag.getValue())))
+        .collect(joining("<br>"));
+  }
+
+  private static String onlyLabel(DeclaredMetric metric) {
+    return metric.family().tags().keySet().iterator().next();
+  }
+
+  private static <E extends Enum<E>> String rows(E[] values, Function<E, String> description) {
+    return Arrays.stream(values)
+        .map(
+            value ->
+                "| `%s` | %s |\n".formatted(MetricFamily.word(value), description.apply(value)))
+        .collect(joining());
+  }
+}
