@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the annotations of a pod. The module's README is their reference. */
+/** Reads the annotations of a pod. They are described in docs/reference/kubernetes.md. */
 final class PodAnnotations {
   private static final String PREFIX = "paceline.io/";
   private static final String SERVICE = PREFIX + "service";

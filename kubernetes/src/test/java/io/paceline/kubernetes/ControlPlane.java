@@ -3,6 +3,7 @@ package io.paceline.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
@@ -49,7 +50,7 @@ final class ControlPlane implements AutoCloseable {
     http = HttpClient.newBuilder().sslContext(trusting(ca.file())).build();
   }
 
-  /** Starts the programs. The account {@code agent} gets the role that the README shows. */
+  /** Starts the programs. The account {@code agent} gets the role that the reference shows. */
   void start() throws IOException, InterruptedException {
     TestCa.Issued tls = ca.issue("api");
     run(
@@ -85,9 +86,8 @@ final class ControlPlane implements AutoCloseable {
               send("GET", url("/readyz"), "", "");
             });
 
-    String readme = Files.readString(Path.of("README.md"));
-    int role = readme.indexOf("apiVersion: rbac");
-    post(RBAC + "/clusterroles", readme.substring(role, readme.indexOf("```", role)));
+    String role = MarkdownPage.read("docs/reference/kubernetes.md").block("RBAC", "yaml");
+    post(RBAC + "/clusterroles", role);
     post(ACCOUNTS, "metadata: {name: agent}");
     post(ACCOUNTS, "metadata: {name: stranger}");
     post(

@@ -1,52 +1,38 @@
 package io.paceline.tools.kubernetes;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import io.paceline.testing.MarkdownPage;
+import io.paceline.testing.MarkdownPage.Block;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The blocks of commands in docs/how-to/operate-in-kubernetes.md. Each is handed out once.
- * Thread-safe.
+ * The blocks of commands in the tutorial and the how-to guide for Kubernetes. Each is handed out
+ * once. Thread-safe.
  */
 final class KubernetesGuide {
-  private static final Pattern HEADING_OR_BLOCK =
-      Pattern.compile("^## ([^\n]+)|^```sh\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
+  private final List<Block> remaining = new ArrayList<>();
 
-  private final Map<String, Queue<String>> blocks = new LinkedHashMap<>();
-
-  KubernetesGuide() throws IOException {
-    String text =
-        Files.readString(LocalKubernetes.PROJECT.resolve("docs/how-to/operate-in-kubernetes.md"));
-    Queue<String> section = new ArrayDeque<>();
-    for (Matcher found = HEADING_OR_BLOCK.matcher(text); found.find(); ) {
-      if (found.group(1) != null) {
-        section = blocks.computeIfAbsent(found.group(1), heading -> new ArrayDeque<>());
-      } else {
-        section.add(found.group(2));
-      }
-    }
+  KubernetesGuide() {
+    Stream.of("docs/tutorials/kubernetes.md", "docs/how-to/operate-in-kubernetes.md")
+        .flatMap(page -> MarkdownPage.read(page).blocks().stream())
+        .filter(block -> block.language().equals("sh"))
+        .forEach(remaining::add);
   }
 
   /** The next block under a heading. */
   synchronized String take(String heading) {
-    String block = blocks.getOrDefault(heading, new ArrayDeque<>()).poll();
-    if (block == null) {
-      throw new AssertionError("the guide has no further commands under: " + heading);
-    }
-    return block;
+    Block next =
+        remaining.stream()
+            .filter(block -> block.heading().equals(heading))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("no further commands under: " + heading));
+    remaining.remove(next);
+    return next.text();
   }
 
   /** The headings with a block that was not taken. */
   synchronized List<String> remaining() {
-    return blocks.entrySet().stream()
-        .filter(section -> !section.getValue().isEmpty())
-        .map(Map.Entry::getKey)
-        .toList();
+    return remaining.stream().map(Block::heading).distinct().toList();
   }
 }

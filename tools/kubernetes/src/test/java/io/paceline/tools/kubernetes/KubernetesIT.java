@@ -29,8 +29,8 @@ import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/how-to/operate-in-kubernetes.md in a real cluster, while callers look
- * up and call a service. It is one test, because each section of the guide builds on those before
+ * Runs the commands of the tutorial and the how-to guide for Kubernetes in a real cluster, while
+ * callers look up and call a service. It is one test, because each section builds on those before
  * it. It prints the times that it measures, and asserts none. README.md has its options.
  */
 @Interop
@@ -72,7 +72,7 @@ class KubernetesIT {
         table.forEach(System.out::println);
       }
     }
-    assertThat(guide.remaining()).containsExactly("Prepare");
+    assertThat(guide.remaining()).containsExactly("1. Build the image", "Before you start");
     System.out.printf(
         "%nin all %d s; load average %s",
         (currentTimeMillis() - startMillis) / 1000, Files.readString(Path.of("/proc/loadavg")));
@@ -80,10 +80,10 @@ class KubernetesIT {
   }
 
   private void followGuide() {
-    assertAllAlive(run("Install"), 3);
+    assertAllAlive(run("2. Install the chart"), 3);
     String secrets = secrets();
-    run("DNS");
-    assertThat(run("Register pods")).containsPattern("(?m)^web-\\S+$");
+    run("3. Send queries for `.consul` to the agents");
+    assertThat(run("4. Register pods, and call them")).containsPattern("(?m)^web-\\S+$");
     callers.add(WebTraffic.fromPod(cluster));
 
     upgradeAgents("Join from outside the cluster", "to the nodes' network");
@@ -92,12 +92,12 @@ class KubernetesIT {
         .containsPattern("(?s)( 8080 .*){3}")
         .containsPattern("Name:\\s+db.service.consul");
     callers.add(WebTraffic.fromOutside(cluster));
-    upgradeAgents("Upgrade, and change settings", "on the nodes' network");
+    upgradeAgents("Upgrade or change settings", "on the nodes' network");
     assertThat(secrets()).as("the key and the tokens").isEqualTo(secrets);
     updateApplication();
 
-    assertThat(run("Use the HTTP API")).contains("\"web\"", "\"db\"");
-    assertThat(run("Sidecars")).contains("\"cart\"", "\"web\"");
+    assertThat(run("Use the HTTP API from a pod")).contains("\"web\"", "\"db\"");
+    assertThat(run("Add a sidecar to a pod")).contains("\"cart\"", "\"web\"");
     step("kill the sidecar", this::killSidecar);
     assertNoWarnings();
     step("the rights of the tokens", this::assertRightsOfTokens); // a refusal is a warning
@@ -110,8 +110,9 @@ class KubernetesIT {
     callers.forEach(WebTraffic::close);
     uninstall();
 
-    CompletableFuture<String> alone = CompletableFuture.supplyAsync(() -> run("Sidecars alone"));
-    run("Without Helm");
+    CompletableFuture<String> alone =
+        CompletableFuture.supplyAsync(() -> run("Install only sidecars"));
+    run("Install without Helm");
     alone.join();
     awaitAllAlive("-n paceline daemonset/paceline", 3);
     awaitAllAlive("-n blog deployment/blog", 2);

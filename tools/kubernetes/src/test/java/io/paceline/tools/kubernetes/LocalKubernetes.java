@@ -51,7 +51,7 @@ final class LocalKubernetes implements AutoCloseable {
     environment.put("KUBERNETES_DIR", RealProgram.KUBERNETES.path().toString());
     environment.put("HELM_BIN", RealProgram.HELM.path().toString());
     environment.put("JDK_ROOT", RealProgram.JDK_ROOT.path().toString());
-    // The variables of the guide's first section.
+    // The variables that the first sections of the tutorial and the how-to guide set.
     environment.put("IMAGE", IMAGE);
     environment.put("DNS_ADDRESS", ipv6 ? "fd96::53" : "10.96.0.53");
     environment.put("POD_NETWORK", ipv6 ? "fd44::/16" : "10.244.0.0/16");
