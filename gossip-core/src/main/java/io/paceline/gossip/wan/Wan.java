@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A node's connection to other datacenters; see {@code docs/how-to/link-datacenters.md}. It is idle
+ * A node's connection to other datacenters; see {@code docs/reference/datacenters.md}. It is idle
  * until the node's pool has a gateway. Safe for use by many threads.
  */
 public interface Wan extends RemoteCatalogs {

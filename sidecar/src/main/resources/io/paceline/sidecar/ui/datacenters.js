@@ -1,4 +1,4 @@
-// The linked datacenters (docs/how-to/link-datacenters.md), and the failover of a service to one of them.
+// The linked datacenters (docs/reference/datacenters.md), and the failover of a service to one of them.
 
 import { instance, worstFirst } from './cluster.js';
 import { el, section } from './dom.js';

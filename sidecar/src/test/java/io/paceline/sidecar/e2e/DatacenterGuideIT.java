@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Interop;
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,15 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/how-to/link-datacenters.md with the packaged jar, one agent for each
- * datacenter.
+ * Runs the commands of the guides that link and unlink datacenters with the packaged jar, one agent
+ * for each datacenter.
  */
 @Interop
 class DatacenterGuideIT {
-  private static final Path GUIDE = Path.of("../docs/how-to/link-datacenters.md");
-
   @TempDir Path directory;
 
+  private final MarkdownPage linkGuide = MarkdownPage.read("docs/how-to/link-datacenters.md");
+  private final MarkdownPage unlinkGuide = MarkdownPage.read("docs/how-to/unlink-a-datacenter.md");
   private final List<RunningAgent> agents = new ArrayList<>();
 
   @AfterEach
@@ -35,45 +34,41 @@ class DatacenterGuideIT {
   }
 
   @Test
-  void datacenters_are_linked_rotated_unlinked_renamed_and_shut_down() throws IOException {
-    List<String> link = commands("## Link two", "## Share");
+  void datacenters_are_linked_rotated_renamed_shut_down_unlinked_and_linked_again() {
+    List<String> link = linkGuide.blocks("Link two datacenters", "sh");
+    String list = link.get(3);
     shell(link.get(0));
     RunningAgent paris = start("p", link.get(1));
     RunningAgent berlin = start("b", link.get(2));
-    awaitListed(paris, link.get(3), "berlin +linked");
+    awaitListed(paris, list, "berlin +linked");
 
-    commands("## Renew", "## Unlink").forEach(this::shell);
+    shell(linkGuide.block("Renew the certificates", "sh"));
+    linkGuide.blocks("Replace the CA", "sh").forEach(this::shell);
     await().atMost(Duration.ofMinutes(1)).until(() -> paris.log().contains("reloaded TLS files"));
-    awaitListed(paris, link.get(3), "berlin +linked");
+    awaitListed(paris, list, "berlin +linked");
 
-    // The link of the old CA is closed about now, so berlin may be unable to say goodbye. Paris
-    // then
-    // recognizes the pool by the identity in its data directory.
+    // The link of the old CA is closed about now, so berlin may be unable to say goodbye.
+    // Paris then recognizes the pool by the identity in its data directory.
     berlin.terminate();
     berlin.awaitEnd();
-    List<String> rename = commands("**Rename it", "## Beside");
+    List<String> rename = unlinkGuide.blocks("Rename a datacenter", "sh");
     shell(rename.get(0));
     RunningAgent munich = start("b", rename.get(1));
-    awaitListed(paris, link.get(3), "\\A(?!.*berlin).*munich +linked");
+    awaitListed(paris, list, "\\A(?!.*berlin).*munich +linked");
 
-    cli(munich, commands("**Shut it down", "**Rename it").get(0));
+    cli(munich, unlinkGuide.block("Shut a datacenter down", "sh"));
     assertThat(munich.awaitEnd()).isZero();
-    awaitListed(paris, link.get(3), "\\A(?!.*munich +(linked|stale))");
+    awaitListed(paris, list, "\\A(?!.*munich +(linked|stale))");
 
-    String unlink = commands("**Unlink it", "**Shut it down").get(0);
-    RunningAgent refusing = start("u", unlink + " --join-wan " + paris.wan());
-    awaitListed(refusing, link.get(3), "\\A(?!.*paris +linked).*problem.*unlinked");
-  }
+    // With a join address, only the option can be what keeps the two apart.
+    List<String> unlink = unlinkGuide.blocks("Unlink a datacenter", "sh");
+    RunningAgent refusing = start("u", unlink.get(0) + " --join-wan " + paris.wan());
+    awaitListed(refusing, unlink.get(1), "\\A(?!.*paris +linked).*problem.*unlinked");
 
-  /** The indented lines between two marks. */
-  private static List<String> commands(String from, String to) throws IOException {
-    String guide = Files.readString(GUIDE);
-    return guide
-        .substring(guide.indexOf(from), guide.indexOf(to))
-        .lines()
-        .filter(line -> line.startsWith("    "))
-        .map(String::strip)
-        .toList();
+    refusing.terminate();
+    refusing.awaitEnd();
+    RunningAgent relinked = start("u", unlinkGuide.block("Link it again", "sh"));
+    awaitListed(relinked, list, "paris +linked");
   }
 
   private void shell(String command) {
@@ -93,13 +88,18 @@ class DatacenterGuideIT {
     if (!agents.isEmpty()) {
       options = options.replace("gateways.paris.example.com", agents.get(0).wan());
     }
-    RunningAgent agent = RunningAgent.start(directory, name, options.split(" "));
+    RunningAgent agent = RunningAgent.start(directory, name, words(options));
     agents.add(agent);
     return agent;
   }
 
   private static String cli(RunningAgent agent, String command) {
-    return InProcessCommand.run(agent, command.replace("paceline ", "").split(" ")).out();
+    return InProcessCommand.run(agent, words(command.replace("paceline ", ""))).out();
+  }
+
+  /** Splits a command without quotes, whose lines may be continued by a backslash. */
+  private static String[] words(String command) {
+    return command.replace("\\\n", " ").strip().split("\\s+");
   }
 
   private static void awaitListed(RunningAgent agent, String command, String pattern) {

@@ -166,7 +166,7 @@ enum Fault {
     at.wan().during(Outage.Kind.DOWN, () -> Machine.allStopped(gateways, "KILL", at.hold(5, 20)));
   }
 
-  /** The gateways leave last, as docs/how-to/link-datacenters.md prescribes. */
+  /** The gateways leave last, as docs/how-to/unlink-a-datacenter.md prescribes. */
   private static void datacenterShutDown(Scene at) throws IOException {
     List<Machine> members = new ArrayList<>(machines(at.pool().members()));
     Collections.reverse(members);

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The promises of docs/how-to/link-datacenters.md, in virtual time. */
+/** The promises of docs/reference/datacenters.md, in virtual time. */
 final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
