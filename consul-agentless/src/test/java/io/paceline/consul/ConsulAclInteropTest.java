@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A real server that denies whatever no rule allows: the rules are those of the README. */
+/** A real server that denies whatever no rule allows: the rules are the documented ones. */
 @Interop
 final class ConsulAclInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -33,7 +33,7 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final String MEMBER_ACCESSOR = "33333333-3333-3333-3333-333333333333";
   private static final String EXTERNAL_NODE = "external";
 
-  /** Those of consul-agentless/README.md, for any member and any service. */
+  /** Those of docs/reference/consul.md, for any member and any service. */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }
