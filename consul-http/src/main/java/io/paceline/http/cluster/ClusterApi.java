@@ -95,7 +95,8 @@ public final class ClusterApi {
               if (rtt.isEmpty()) {
                 throw new HttpProblem(
                     404,
-                    "no coordinates yet: both members must have acked a probe from this agent");
+                    "no estimate yet: both members must first respond to a probe from this agent;"
+                        + " try again in a few seconds");
               }
               return HttpReply.json(
                   call, new RoundTrip(call.rest(), to, rtt.get().toNanos() / 1e9));
@@ -151,7 +152,9 @@ public final class ClusterApi {
   private CompletionStage<HttpReply> setTags(HttpCall call) {
     TagChange change = ConsulJson.readRequest(call.body(), TagChange.class);
     if (change.delete().contains("dc") || change.set().containsKey("dc")) {
-      throw new HttpProblem(400, "the tag dc is the agent's datacenter (" + datacenter + ")");
+      throw new HttpProblem(
+          400,
+          "the tag dc cannot be changed: it names the agent's datacenter (" + datacenter + ")");
     }
     return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
   }

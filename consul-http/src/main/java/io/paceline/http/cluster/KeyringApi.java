@@ -84,7 +84,8 @@ public final class KeyringApi {
     if (report != null) {
       return report;
     }
-    throw new HttpProblem(400, failure == null ? "no report" : sentence(failure));
+    throw new HttpProblem(
+        400, failure == null ? "the key operation returned no result" : sentence(failure));
   }
 
   private static String sentence(Throwable failure) {

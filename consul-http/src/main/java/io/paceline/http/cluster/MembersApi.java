@@ -55,7 +55,9 @@ public final class MembersApi {
       throw new HttpProblem(400, "Missing address");
     }
     if (call.has("wan")) {
-      throw new HttpProblem(501, "Paceline joins the WAN only by its option --join-wan");
+      throw new HttpProblem(
+          501,
+          "Paceline cannot link a datacenter through this request; start the agent with --join-wan");
     }
     // Without a port, Consul means the agent's own and --join the default one: both are tried.
     String ownPort =

@@ -148,7 +148,8 @@ public final class PassThrough implements AutoCloseable {
         (status, headers, body) -> {
           byte[] bytes = body.readNBytes(bodyBytesMax);
           if (body.read() >= 0) {
-            throw new IOException("response exceeds bodyBytesMax (" + bodyBytesMax + ")");
+            throw new IOException(
+                "the response of Consul exceeds the limit of " + bodyBytesMax + " bytes");
           }
           return HttpReply.of(status, headers, Bytes.wrap(bytes));
         });

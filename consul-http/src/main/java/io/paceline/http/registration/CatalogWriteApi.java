@@ -133,7 +133,10 @@ public final class CatalogWriteApi {
     }
     if (service.isEmpty() && check.isEmpty()) {
       throw new HttpProblem(
-          CONFLICT, "node \"" + agent.name() + "\" is this agent itself: make it leave instead");
+          CONFLICT,
+          "cannot deregister node \""
+              + agent.name()
+              + "\": it is this agent; use 'paceline leave' instead");
     }
     return service.isEmpty()
         ? change(call, draft -> Registration.removeCheck(draft, check))
@@ -152,11 +155,16 @@ public final class CatalogWriteApi {
     }
     if (agent.members().stream().anyMatch(member -> Names.equal(member.name(), name))) {
       throw new HttpProblem(
-          CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
+          CONFLICT,
+          "node \"" + name + "\" is another member; send the request to the agent of that node");
     }
     Optional<String> known = agent.ownedNodes().node(name).map(NodeEntry::name);
     if (known.isPresent() && !hasExternal(known.get())) {
-      throw new HttpProblem(CONFLICT, "node \"" + name + "\" was not registered by this agent");
+      throw new HttpProblem(
+          CONFLICT,
+          "node \""
+              + name
+              + "\" was not registered by this agent; send the request to the one that did");
     }
     return known.orElse(name);
   }

@@ -90,7 +90,7 @@ public final class ScopedRegistry {
     }
     if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {
       throw call.refuse(
-          "has no Consul token that was checked for "
+          "has no Consul token that is known to allow changes to "
               + (node ? "the node" : "service " + record.service()));
     }
   }

@@ -79,7 +79,7 @@ public final class HttpTokens {
     }
     Identity identity = Identity.ofToken(validName(fields[0]), Rights.parse(fields[2]));
     if (!names.add(fields[0]) || byHash.put(fields[1], identity) != null) {
-      throw new IllegalArgumentException("an earlier line has the same name or hash");
+      throw new IllegalArgumentException("a token in an earlier line has the same name or hash");
     }
   }
 

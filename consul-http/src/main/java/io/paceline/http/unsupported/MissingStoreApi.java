@@ -58,7 +58,7 @@ public final class MissingStoreApi {
     TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
     if (ofApi.tryTake(System.nanoTime())) {
       log.warn(
-          "rejected a request to {} with 501; the client gets no configuration or locks: {}",
+          "rejected a request to {} with 501, so its client gets no configuration or locks: {}",
           api,
           REASON);
     }

@@ -16,7 +16,11 @@ public final class UnsupportedApi {
   public static void addTo(Router.Builder routes) {
 
     refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
-    refuse(routes, "Paceline has no servers to administer", "operator/", "snapshot");
+    refuse(
+        routes,
+        "Paceline has no servers; send this request to Consul's servers, if you have any",
+        "operator/",
+        "snapshot");
     refuse(
         routes,
         "Paceline has no WAN coordinates; /v1/paceline/datacenters has the round trips",
