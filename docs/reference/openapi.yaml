@@ -1,0 +1,713 @@
+openapi: 3.1.0
+info:
+  title: Paceline agent API
+  version: 0.1.0
+  summary: The endpoints that a Paceline agent adds to Consul's HTTP API.
+  description: |
+    Every agent serves these endpoints on its HTTP port. The page "HTTP API" of the documentation
+    (http-api.md) describes Consul's endpoints, blocking queries and stale responses.
+
+    Each operation names the right that it requires: `read`, `register` or `operate`. The right
+    `operate` includes the other two. A request without a token has the rights of the agent's
+    option `--http-anonymous`.
+
+    The parameter `pretty` indents any JSON response. Clients should ignore unknown fields.
+  license:
+    name: Apache License 2.0
+    identifier: Apache-2.0
+servers:
+  - url: http://127.0.0.1:8500
+    description: The default address of an agent.
+tags:
+  - {name: Services, description: Find and drain service instances.}
+  - {name: Members, description: Inspect and address the members of the cluster.}
+  - {name: Agent, description: The state of the agent that is called.}
+
+paths:
+  /v1/paceline/services:
+    get:
+      operationId: listInstances
+      tags: [Services]
+      summary: List the instances of all services, or of several
+      description: Returns instances of every health status. It can be a blocking query.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Services'
+        - $ref: '#/components/parameters/Datacenter'
+        - $ref: '#/components/parameters/NodeMeta'
+        - $ref: '#/components/parameters/Consistent'
+        - $ref: '#/components/parameters/MaxStale'
+        - name: index
+          in: query
+          description: The `X-Consul-Index` of an earlier response. The agent waits until the result differs from that response.
+          schema: {type: integer, format: int64, minimum: 0}
+        - name: wait
+          in: query
+          description: How long a blocking query waits. The agent waits for 10 minutes at most.
+          schema: {$ref: '#/components/schemas/Duration', default: 5m}
+      responses:
+        '200':
+          description: The instances, grouped by service.
+          headers:
+            X-Consul-Index:
+              description: Identifies this result at this agent, for the parameter `index`.
+              schema: {type: integer, format: int64}
+            X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
+            X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/choose/{service}:
+    get:
+      operationId: chooseInstances
+      tags: [Services]
+      summary: Get the instances that should receive requests
+      description: |
+        Returns the eligible instances in the order to try them. The agent shuffles them by weight
+        for each response, so a client can take the first. Critical instances are never returned.
+        Without `dc`, the agent fails over to a linked datacenter if it has no usable local instance.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - name: service
+          in: path
+          required: true
+          description: The name of the service.
+          schema: {type: string}
+        - name: zone
+          in: query
+          description: The zone of the caller. Instances in this zone are preferred. It cannot be combined with `near`.
+          schema: {type: string}
+        - name: near
+          in: query
+          description: A member, or `_agent` for this agent. Instances with a short round trip from it are preferred.
+          schema: {type: string}
+        - name: max
+          in: query
+          description: The largest number of instances to return. By default, all.
+          schema: {type: integer, minimum: 1, maximum: 999999999}
+        - name: passing
+          in: query
+          description: Also omit instances that have a warning.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Tags'
+        - $ref: '#/components/parameters/Datacenter'
+        - $ref: '#/components/parameters/NodeMeta'
+        - $ref: '#/components/parameters/Consistent'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: The instances. The list is empty if the service has no eligible instance.
+          headers:
+            X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
+            X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/targets:
+    get:
+      operationId: listPrometheusTargets
+      tags: [Services]
+      summary: List instances as targets for Prometheus
+      description: The format is that of `http_sd_configs`. Instances without a port are omitted.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Services'
+        - name: passing
+          in: query
+          description: Omit instances that have a warning or are critical.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Tags'
+        - $ref: '#/components/parameters/Datacenter'
+        - $ref: '#/components/parameters/NodeMeta'
+        - $ref: '#/components/parameters/Consistent'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: One group for each instance.
+          headers:
+            X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
+            X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/TargetGroup'}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/changes:
+    get:
+      operationId: followChanges
+      tags: [Services, Members]
+      summary: Follow the current state and every change
+      description: |
+        Streams server-sent events: first the current state, then the event `ready`, and then each
+        change. The data of each event is one JSON object.
+
+        | Event | Topic | Schema of the data | Meaning |
+        |---|---|---|---|
+        | `member` | `members` | Member | A member exists or has changed. |
+        | `member-gone` | `members` | MemberGone | The agent has forgotten a member. |
+        | `service` | `services` | Instance | An instance exists or has changed. |
+        | `service-gone` | `services` | InstanceGone | An instance is gone. |
+        | `freshness` | `services` | Freshness | The catalog has stopped or resumed being current. |
+        | `datacenters` | `datacenters` | An empty object | A linked datacenter has changed. |
+        | `happened` | `history`, `events` | HistoryEntry | Something happened to a member, or a user event arrived. |
+        | `ready` | all | An empty object | The current state is complete. |
+
+        A client that reads slowly gets the latest state instead of each change. An idle stream
+        has a comment line every 10 seconds.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - name: topic
+          in: query
+          description: The topics to follow. By default, all.
+          schema:
+            type: array
+            items: {type: string, enum: [members, services, datacenters, history, events]}
+        - name: service
+          in: query
+          description: Follow only the instances of this service.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The stream. It lasts until the client disconnects or its token is revoked.
+          content:
+            text/event-stream:
+              schema: {type: string}
+              example: |
+                event: service-gone
+                data: {"Service":"web","ID":"web-1","Node":"host-1"}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/drain/{id}:
+    put:
+      operationId: drainInstance
+      tags: [Services]
+      summary: Drain an instance before it stops
+      description: |
+        Clients stop choosing the instance until it has restarted. The agent responds when all
+        members have acknowledged that, or after 3 seconds, and in both cases after `linger`.
+        The right `register` must cover the service of the instance.
+      security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: The ID of an instance that is registered with this agent.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Enable'
+        - $ref: '#/components/parameters/Linger'
+        - $ref: '#/components/parameters/StopTime'
+      responses:
+        '200': {$ref: '#/components/responses/Acknowledged'}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: This agent has no instance with the ID.
+          content: {text/plain: {schema: {type: string}}}
+        '504': {$ref: '#/components/responses/Unacknowledged'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/drain:
+    put:
+      operationId: drainAllInstances
+      tags: [Services]
+      summary: Drain all instances of this agent
+      description: |
+        Works like the drain of one instance. It drains either all instances or none, so the right
+        `register` must cover all their services.
+      security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
+      parameters:
+        - $ref: '#/components/parameters/Enable'
+        - $ref: '#/components/parameters/Linger'
+        - $ref: '#/components/parameters/StopTime'
+      responses:
+        '200': {$ref: '#/components/responses/Acknowledged'}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '504': {$ref: '#/components/responses/Unacknowledged'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/members:
+    get:
+      operationId: listMembers
+      tags: [Members]
+      summary: List the members of the cluster
+      description: Unlike `/v1/agent/members`, it shows only the tags that the members gossip.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: All members that the agent remembers, including those that have failed or left.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/why/{member}:
+    get:
+      operationId: getSuspicionHistory
+      tags: [Members]
+      summary: Show why a member was suspected or declared dead
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Member'
+      responses:
+        '200':
+          description: What this agent has observed and heard. The list is empty if it knows of no suspicion.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/SuspicionEvent'}}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: The agent knows neither a member nor a history with this name.
+          content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/rtt/{member}:
+    get:
+      operationId: getRoundTrip
+      tags: [Members]
+      summary: Estimate the round-trip time between two members
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Member'
+        - name: to
+          in: query
+          description: The name of the other member. By default, this agent.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The estimate, which is computed from network coordinates.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RoundTrip'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: One of the members is unknown, or the agent has no coordinate for it yet.
+          content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/query/{name}:
+    put:
+      operationId: sendQuery
+      tags: [Members]
+      summary: Send a query to members and collect their responses
+      description: This is a query of the Serf protocol. It is not a prepared query of Consul.
+      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
+      parameters:
+        - name: name
+          in: path
+          required: true
+          description: The name of the query.
+          schema: {type: string}
+        - name: node
+          in: query
+          description: Ask only these members.
+          schema: {type: array, items: {type: string}}
+        - name: tag
+          in: query
+          description: Ask only members whose tag matches a regular expression, written as `KEY=EXPRESSION`.
+          schema: {type: array, items: {type: string}}
+        - name: timeout
+          in: query
+          description: How long to wait for responses, at most `10m`. The default depends on the size of the cluster.
+          schema: {$ref: '#/components/schemas/Duration'}
+      requestBody:
+        description: The payload of the query.
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: The acknowledgements and responses that arrived in time.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueryResult'}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/tags:
+    put:
+      operationId: changeTags
+      tags: [Agent]
+      summary: Change the tags of this agent
+      description: The change lasts until the agent restarts. The tag `dc` cannot be changed.
+      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TagChange'}
+      responses:
+        '200':
+          description: The tags have changed. The body is empty.
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/datacenters:
+    get:
+      operationId: listDatacenters
+      tags: [Agent]
+      summary: List the linked datacenters and the links of this agent
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: The datacenters, links and problems.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WanStatus'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/overview:
+    get:
+      operationId: getOverview
+      tags: [Agent]
+      summary: Get the DNS domain and the services that are down
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: What the web page shows besides members, instances and history.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Overview'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/owner-token:
+    get:
+      operationId: locateOwnerToken
+      tags: [Agent]
+      summary: Find the token of the user that runs the agent
+      description: |
+        The agent writes a token with the right `operate` to a file that only its own user can
+        read. The response names that file, and never contains the token.
+      security: []
+      responses:
+        '200':
+          description: The location of the file.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [File]
+                properties:
+                  File: {type: string, description: The path of the file on the agent's host.}
+        '500':
+          description: The agent could not write the file.
+          content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
+
+components:
+  securitySchemes:
+    bearer:
+      type: http
+      scheme: bearer
+      description: A token from `paceline tokengen`.
+    header:
+      type: apiKey
+      in: header
+      name: X-Consul-Token
+      description: The same token in Consul's header.
+    query:
+      type: apiKey
+      in: query
+      name: token
+      description: The same token in the URL, for clients that cannot set a header.
+
+  parameters:
+    Services:
+      name: service
+      in: query
+      description: Return only these services. By default, all.
+      schema: {type: array, items: {type: string}}
+    Tags:
+      name: tag
+      in: query
+      description: Return only instances that have all these tags.
+      schema: {type: array, items: {type: string}}
+    Datacenter:
+      name: dc
+      in: query
+      description: The datacenter to read. By default, that of the agent.
+      schema: {type: string}
+    NodeMeta:
+      name: node-meta
+      in: query
+      description: Return only instances on nodes that have all this metadata, each written as `KEY:VALUE`.
+      schema: {type: array, items: {type: string}}
+    Consistent:
+      name: consistent
+      in: query
+      description: If this parameter is present, the read fails instead of returning stale data.
+      schema: {type: boolean, enum: [true]}
+    MaxStale:
+      name: max_stale
+      in: query
+      description: The read fails if its data is stale and older than this. `0` means no limit.
+      schema: {$ref: '#/components/schemas/Duration', default: '0'}
+    Member:
+      name: member
+      in: path
+      required: true
+      description: The name of a member.
+      schema: {type: string}
+    Enable:
+      name: enable
+      in: query
+      description: With `false`, the request ends the drain.
+      schema: {type: boolean, default: true}
+    Linger:
+      name: linger
+      in: query
+      description: How long to delay the response for clients that cache or poll, at most `10m`.
+      schema: {$ref: '#/components/schemas/Duration', default: 0s}
+    StopTime:
+      name: stop-time
+      in: query
+      description: How long the instance may take to stop, at most `24h`. If it has not restarted by then, the drain ends.
+      schema: {$ref: '#/components/schemas/Duration', default: 90s}
+
+  headers:
+    Stale:
+      description: Present if the catalog is not current.
+      schema: {type: boolean, enum: [true]}
+    LastContact:
+      description: The age of stale data in milliseconds.
+      schema: {type: integer, format: int64}
+
+  responses:
+    Acknowledged:
+      description: All members have acknowledged the change.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Acknowledgements'}
+    Unacknowledged:
+      description: The change is in effect, but some members have not acknowledged it in time.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Acknowledgements'}
+    Invalid:
+      description: A parameter or the body is invalid. Nothing has changed.
+      content: {text/plain: {schema: {type: string}}}
+    Forbidden:
+      description: The client lacks the right, or it sent no token and its `Host` header does not name this agent.
+      content: {text/plain: {schema: {type: string}}}
+    NotCurrent:
+      description: The datacenter is unknown, or the catalog is not current enough for this read.
+      content: {text/plain: {schema: {type: string}}}
+    Error:
+      description: Another error, such as a request that is too large, or 503 if the agent has reached a limit. The body gives the reason.
+      content: {text/plain: {schema: {type: string}}}
+
+  schemas:
+    Duration:
+      type: string
+      description: A duration as Go writes it.
+      examples: [500ms, 30s, 1h30m]
+
+    Instance:
+      type: object
+      required: [Service, ID, Node, Address, Port, Transport, Tags, Attributes, Meta, Status, Suspect]
+      properties:
+        Service: {type: string, description: The name of the service.}
+        ID: {type: string, description: Unique among the instances of the node.}
+        Node: {type: string, description: The node that the instance is registered on.}
+        Address: {type: string, description: "The IP address or host name of the instance, or else that of its node."}
+        Port: {type: integer, minimum: 0, maximum: 65535}
+        Transport: {type: string, enum: [tcp, udp]}
+        Tags: {type: array, items: {type: string}}
+        Attributes:
+          type: object
+          description: The attributes of the DNS TXT record. `null` is an attribute without a value.
+          additionalProperties: {type: [string, 'null']}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Status: {type: string, enum: [passing, warning, critical], description: The health of the instance.}
+        Suspect: {type: boolean, description: Whether the member of the instance is suspected to have failed.}
+        Datacenter: {type: string, description: Only for an instance of a linked datacenter.}
+        Stale: {type: boolean, description: Only for an instance of a linked datacenter. Whether this copy may be out of date.}
+        Zone: {type: string, description: "The failure domain, if the instance has one."}
+        WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
+        DrainingUntil: {type: string, format: date-time, description: When the drain of the instance ends.}
+
+    TargetGroup:
+      type: object
+      required: [targets, labels]
+      properties:
+        targets:
+          type: array
+          description: The instance as `HOST:PORT`.
+          items: {type: string}
+        labels:
+          type: object
+          description: |
+            Labels with the names of `consul_sd_configs`: `__meta_consul_` followed by `dc`, `node`,
+            `address`, `service`, `service_id`, `health`, `tags`, `metadata_KEY` or `service_metadata_KEY`.
+          additionalProperties: {type: string}
+
+    Acknowledgements:
+      type: object
+      required: [Acknowledged, Missing]
+      properties:
+        Acknowledged: {type: integer, description: How many members have acknowledged the change.}
+        Missing: {type: array, items: {type: string}, description: The members that have not.}
+
+    Member:
+      type: object
+      required: [Name, Addr, Port, Tags, Status, ProtocolMin, ProtocolMax, ProtocolCur, DelegateMin, DelegateMax, DelegateCur]
+      properties:
+        Name: {type: string}
+        Addr: {type: string, description: The IP address for gossip.}
+        Port: {type: integer, description: The port for gossip.}
+        Tags: {type: object, additionalProperties: {type: string}}
+        Status: {type: integer, enum: [1, 2, 3, 4], description: "1 is alive, 2 leaving, 3 left, and 4 failed."}
+        Suspect: {type: boolean, description: Present while the member is suspected to have failed.}
+        ProtocolMin: {type: integer, description: The lowest version of memberlist's protocol that the member understands.}
+        ProtocolMax: {type: integer, description: The highest such version.}
+        ProtocolCur: {type: integer, description: The version of memberlist's protocol that the member speaks.}
+        DelegateMin: {type: integer, description: The lowest version of Serf's protocol that the member understands.}
+        DelegateMax: {type: integer, description: The highest such version.}
+        DelegateCur: {type: integer, description: The version of Serf's protocol that the member speaks.}
+
+    SuspicionEvent:
+      type: object
+      required: [Time, What, Incarnation, By, Detail]
+      properties:
+        Time: {type: string, format: date-time, description: When this agent recorded the event.}
+        What:
+          type: string
+          enum: [probe_failed, suspected, confirmed, crashed, refuted, declared_dead, left, back]
+        Incarnation: {type: integer, format: int64, description: The member's incarnation that the event refers to.}
+        By: {type: string, description: The member that reported it. It is empty for an observation of this agent.}
+        Detail: {type: string, description: Text for a human reader. It may be empty.}
+
+    RoundTrip:
+      type: object
+      required: [From, To, Seconds]
+      properties:
+        From: {type: string}
+        To: {type: string}
+        Seconds: {type: number}
+
+    QueryResult:
+      type: object
+      required: [Acks, Responses]
+      properties:
+        Acks: {type: array, items: {type: string}, description: The members that have received the query.}
+        Responses:
+          type: array
+          items:
+            type: object
+            required: [From, Payload]
+            properties:
+              From: {type: string, description: The member that responded.}
+              Payload: {type: string, contentEncoding: base64}
+
+    TagChange:
+      type: object
+      description: The agent deletes tags first, and then sets tags. All its tags together may have 512 bytes.
+      properties:
+        Set: {type: object, additionalProperties: {type: string}, description: The tags to add or change.}
+        Delete: {type: array, items: {type: string}, description: The keys of the tags to remove.}
+
+    WanStatus:
+      type: object
+      required: [Datacenters, Links, Problems]
+      properties:
+        Datacenters:
+          type: array
+          description: The local datacenter, and then the linked ones in failover order.
+          items: {$ref: '#/components/schemas/Datacenter'}
+        Links:
+          type: array
+          description: The WAN connections of this agent.
+          items: {$ref: '#/components/schemas/Link'}
+        Problems: {type: array, items: {type: string}, description: "The problems of the last minute, as the agent has logged them."}
+
+    Datacenter:
+      type: object
+      description: The local datacenter has only the required fields.
+      required: [Name, Status, Members, Gateways]
+      properties:
+        Name: {type: string}
+        Status: {type: string, enum: [local, linked, stale]}
+        Members: {type: integer, description: The number of its members.}
+        Gateways: {type: array, items: {type: string}, description: The names of its gateways.}
+        RoundTripMillis: {type: integer, format: int64, description: The round-trip time to it.}
+        LagMillis: {type: integer, format: int64, description: "How far the imports are behind: half the round trip, or their age while they are stale."}
+        Via: {type: array, items: {type: string}, description: "The datacenters in between, the nearest first. It is empty for a direct link."}
+        Imported: {type: array, items: {type: string}, description: The services that this agent has imported from it.}
+
+    Link:
+      type: object
+      required: [Peer, Datacenter, RoundTripMillis, BytesSent, BytesReceived]
+      properties:
+        Peer: {type: string, description: The member at the other end.}
+        Datacenter: {type: string, description: The datacenter of that member.}
+        RoundTripMillis: {type: integer, format: int64}
+        BytesSent: {type: integer, format: int64}
+        BytesReceived: {type: integer, format: int64}
+
+    Overview:
+      type: object
+      required: [DNSDomain, Down]
+      properties:
+        DNSDomain: {type: string, description: The domain that the agent answers DNS queries for.}
+        Down:
+          type: array
+          description: The services that lost their last instance together with its member in the last 24 hours.
+          items:
+            type: object
+            required: [Service, Node, Since]
+            properties:
+              Service: {type: string}
+              Node: {type: string, description: The member that had the last instance.}
+              Since: {type: string, format: date-time}
+
+    MemberGone:
+      type: object
+      required: [Name]
+      properties:
+        Name: {type: string}
+
+    InstanceGone:
+      type: object
+      required: [Service, ID, Node]
+      properties:
+        Service: {type: string}
+        ID: {type: string}
+        Node: {type: string}
+
+    Freshness:
+      type: object
+      required: [State, Reason]
+      properties:
+        State: {type: string, enum: [current, stale, unknown]}
+        Reason: {type: string, description: Why the catalog is not current.}
+
+    HistoryEntry:
+      type: object
+      required: [Number, Time, What, Name, Detail]
+      properties:
+        Number: {type: integer, format: int64, description: Counts the entries at this agent.}
+        Time: {type: string, format: date-time}
+        What:
+          type: string
+          enum: [member-join, member-update, member-suspect, member-crashed, member-cleared, member-failed, member-leave, member-reap, user-event]
+        Name: {type: string, description: The name of the member or of the user event.}
+        Detail: {type: string, description: "The address of the member, or the payload of the user event in Base64."}

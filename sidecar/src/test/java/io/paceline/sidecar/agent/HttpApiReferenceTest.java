@@ -1,0 +1,274 @@
+package io.paceline.sidecar.agent;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialects;
+import io.paceline.http.access.Right;
+import io.paceline.sidecar.cli.Agents;
+import io.swagger.v3.parser.OpenAPIV3Parser;
+import io.swagger.v3.parser.core.models.ParseOptions;
+import io.swagger.v3.parser.core.models.SwaggerParseResult;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Compares openapi.yaml and http-api.md with the router and the responses of a running agent. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HttpApiReferenceTest {
+  private static final Path OPENAPI = Path.of("../docs/reference/openapi.yaml");
+  private static final Path PAGE = Path.of("../docs/reference/http-api.md");
+  private static final String OWN = "/v1/paceline";
+  private static final String DOCUMENT_ID = "https://paceline.invalid/openapi.json";
+
+  /** A row of the page: its requests, and their right. */
+  private static final Pattern ROW =
+      Pattern.compile(
+          "(?m)^\\| (`.*?`) \\| (none|read|register|operate|operate, with a token) \\|");
+
+  private static final Pattern REQUEST = Pattern.compile("`(?:([A-Z]+) )?(/[^`]*)`");
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final JsonNode document = new YAMLMapper().readTree(OPENAPI.toFile());
+  private final SchemaRegistry schemas = strictSchemas(document);
+  private final Agent agent = Agents.start("a", "--diagnostics");
+  private final Set<String> succeeded = new HashSet<>();
+
+  HttpApiReferenceTest() throws IOException {}
+
+  @AfterAll
+  void stop() {
+    agent.close();
+  }
+
+  @Test
+  void the_description_is_valid_openapi() throws IOException {
+    SwaggerParseResult parsed =
+        new OpenAPIV3Parser().readContents(Files.readString(OPENAPI), null, new ParseOptions());
+    assertThat(parsed.getMessages()).isEmpty();
+    assertThat(parsed.isOpenapi31()).isTrue();
+    assertThat(document.findValuesAsText("$ref"))
+        .allMatch(reference -> document.at(reference.substring(1)).isObject());
+  }
+
+  @Test
+  void the_description_has_exactly_the_routers_own_routes_with_their_rights() {
+    Map<String, Right> routed = new TreeMap<>(agent.routeRights());
+    routed.keySet().removeIf(route -> !route.contains(OWN));
+    assertThat(describedRoutes()).containsExactlyInAnyOrderEntriesOf(routed);
+  }
+
+  @Test
+  void the_page_has_every_route_with_its_right() throws Exception {
+    String page = Files.readString(PAGE);
+    Map<String, Right> listed = new TreeMap<>();
+    for (Matcher row = ROW.matcher(page); row.find(); ) {
+      Right right = row.group(2).endsWith("token") ? Right.KEYS : right(row.group(2));
+      for (Matcher request = REQUEST.matcher(row.group(1)); request.find(); ) {
+        String method = request.group(1) == null ? "*" : request.group(1);
+        listed.put(route(method, request.group(2)), right);
+      }
+    }
+    assertThat(agent.routeRights()).containsAllEntriesOf(listed);
+
+    String unimplemented = page.split("### Endpoints that Paceline does not implement")[1];
+    for (String route : agent.routeRights().keySet()) {
+      if (!listed.containsKey(route)) {
+        String path = route.split(" ")[1];
+        assertThat(send("GET", path, "").statusCode()).as("unlisted %s", route).isEqualTo(501);
+        assertThat(unimplemented).contains("`" + path.replaceFirst("/$", ""));
+      }
+    }
+  }
+
+  @Test
+  void real_responses_match_the_description() throws Exception {
+    Agents.put(
+        agent,
+        "service/register",
+        "{'Name':'web','Port':80,'Tags':['v1'],'Meta':{'a':'b'},'Attributes':{'path':'/','tls':null},"
+            + "'Zone':'z1','WarmUp':'1m'}");
+    assertThat(call(200, "GET /choose/{service}", "web?max=1", "")).contains("WarmUp");
+    assertThat(call(200, "GET /targets", "", "")).contains("__meta_consul_service");
+    call(200, "PUT /drain/{id}", "web", "");
+    call(200, "PUT /drain", "", "");
+    assertThat(call(200, "GET /services", "", "")).contains("DrainingUntil");
+    call(200, "PUT /tags", "", "{\"Set\": {\"role\": \"db\"}, \"Delete\": [\"old\"]}");
+    call(200, "PUT /query/{name}", "uptime?timeout=50ms", "payload");
+    call(200, "GET /rtt/{member}", "a", "");
+    call(200, "GET /datacenters", "", "");
+    call(200, "GET /owner-token", "", "");
+    try (Agent peer = Agents.start("b", "--join 127.0.0.1:" + agent.gossipAddress().getPort())) {
+      Agents.put(peer, "service/register", "{'Name':'db','Port':5432}");
+      awaitResponse("GET /services", "", "\"db\"");
+    } // without leaving, so that it is declared dead
+    awaitResponse("GET /why/{member}", "b", "declared_dead");
+    awaitResponse("GET /overview", "", "Since");
+    call(200, "GET /members", "", "");
+    checkChanges();
+    assertThat(succeeded).containsExactlyInAnyOrderElementsOf(describedRoutes().keySet());
+
+    call(400, "GET /choose/{service}", "web?max=0", "");
+    call(400, "GET /changes", "?topic=weather", "");
+    call(400, "PUT /tags", "", "{\"Delete\": [\"dc\"]}");
+    call(404, "PUT /drain/{id}", "unknown", "");
+    call(404, "GET /why/{member}", "unknown", "");
+    call(500, "GET /services", "?dc=unknown", "");
+  }
+
+  /** Checks the events of the current state, which end with {@code ready}. */
+  private void checkChanges() throws Exception {
+    Map<String, String> schemaOfEvent =
+        Map.of(
+            "member", "Member",
+            "service", "Instance",
+            "freshness", "Freshness",
+            "happened", "HistoryEntry");
+    Set<String> seen = new HashSet<>();
+    HttpRequest request = request("GET", OWN + "/changes", "");
+    try (Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      Iterator<String> events = lines.filter(line -> line.matches("(event|data): .*")).iterator();
+      for (String line = events.next(); !line.equals("event: ready"); line = events.next()) {
+        String event = line.substring("event: ".length());
+        String schema = requireNonNull(schemaOfEvent.get(event), event);
+        assertValid("/components/schemas/" + schema, events.next().substring("data: ".length()));
+        seen.add(event);
+      }
+    }
+    assertThat(seen).contains("member", "service", "happened");
+    succeeded.add("GET " + OWN + "/changes");
+  }
+
+  private void awaitResponse(String operation, String rest, String text) {
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(call(200, operation, rest, "")).contains(text));
+  }
+
+  /**
+   * Sends a request, checks the response against the description, and returns its body.
+   *
+   * @param operation the method, and the described path below {@code /v1/paceline}
+   * @param rest the value of the path's parameter, and the query
+   */
+  private String call(int status, String operation, String rest, String body) throws Exception {
+    String method = operation.split(" ")[0];
+    String path = OWN + operation.split(" ")[1];
+    HttpResponse<String> response = send(method, withoutParameter(path) + rest, body);
+    assertThat(response.statusCode()).as("%s: %s", operation, response.body()).isEqualTo(status);
+
+    String described =
+        "/paths/%s/%s/responses/%d"
+            .formatted(escape(path), method.toLowerCase(Locale.ROOT), status);
+    assertThat(document.at(described).isObject()).as("%s is described", described).isTrue();
+    described = document.at(described).path("$ref").asText("#" + described).substring(1);
+    if (response.body().isEmpty()) {
+      assertThat(document.at(described).has("content")).as("content of %s", described).isFalse();
+    } else {
+      String type = response.headers().firstValue("Content-Type").orElseThrow().split(";")[0];
+      String schema = described + "/content/" + escape(type) + "/schema";
+      assertThat(document.at(schema).isObject()).as("%s is described", schema).isTrue();
+      if (type.equals("application/json")) {
+        assertValid(schema, response.body());
+      }
+    }
+    if (status == 200) {
+      succeeded.add(route(method, path));
+    }
+    return response.body();
+  }
+
+  private void assertValid(String pointer, String json) {
+    SchemaLocation location = SchemaLocation.of(DOCUMENT_ID + "#" + pointer);
+    assertThat(schemas.getSchema(location).validate(json, InputFormat.JSON))
+        .as("%s against %s", json, pointer)
+        .isEmpty();
+  }
+
+  /** Clients must tolerate fields that are not described, but the agent must not send any. */
+  private static SchemaRegistry strictSchemas(JsonNode document) {
+    JsonNode strict = document.deepCopy();
+    closeObjects(strict);
+    return SchemaRegistry.withDialect(
+        Dialects.getOpenApi31(),
+        builder -> builder.schemas(Map.of(DOCUMENT_ID, strict.toString())));
+  }
+
+  private static void closeObjects(JsonNode node) {
+    node.forEach(HttpApiReferenceTest::closeObjects);
+    if (node instanceof ObjectNode schema && schema.has("properties")) {
+      schema.put("additionalProperties", false);
+    }
+  }
+
+  private Map<String, Right> describedRoutes() {
+    Map<String, Right> routes = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
+      for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
+        Set<String> scopes = new HashSet<>();
+        for (JsonNode alternative : operation.getValue().required("security")) {
+          alternative.forEach(scheme -> scheme.forEach(scope -> scopes.add(scope.asText())));
+        }
+        assertThat(scopes).as("rights of %s", path.getKey()).hasSizeLessThan(2);
+        routes.put(
+            route(operation.getKey(), path.getKey()),
+            right(scopes.stream().findAny().orElse("none")));
+      }
+    }
+    return routes;
+  }
+
+  /** As the router names it: a path with a parameter ends in a slash. */
+  private static String route(String method, String path) {
+    return method.toUpperCase(Locale.ROOT) + " " + withoutParameter(path);
+  }
+
+  private static String withoutParameter(String path) {
+    return path.replaceFirst("\\{\\w+}$", "");
+  }
+
+  private static Right right(String name) {
+    return Right.valueOf(name.toUpperCase(Locale.ROOT));
+  }
+
+  /** A key as part of a JSON pointer (RFC 6901). */
+  private static String escape(String key) {
+    return key.replace("/", "~1");
+  }
+
+  private HttpResponse<String> send(String method, String target, String body) throws Exception {
+    return http.send(request(method, target, body), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private HttpRequest request(String method, String target, String body) {
+    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + target);
+    return HttpRequest.newBuilder(uri)
+        .method(method, HttpRequest.BodyPublishers.ofString(body))
+        .build();
+  }
+}
