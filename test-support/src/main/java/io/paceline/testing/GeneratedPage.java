@@ -78,7 +78,7 @@ public final class GeneratedPage {
   }
 
   private static String updateCommand(Class<?> test) {
-    return "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
+    return "mvn test -Dtest=%s -D%s=true"
         .formatted(test.getNestHost().getSimpleName(), UPDATE_PROPERTY);
   }
 }

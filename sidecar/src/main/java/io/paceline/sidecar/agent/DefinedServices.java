@@ -96,7 +96,8 @@ final class DefinedServices implements AutoCloseable {
         seen = now;
         retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         Map<String, Registration> defined = directory.reread(mistakes);
-        mistakes.forEach(mistake -> log.error("{}; its earlier definitions stay", mistake));
+        mistakes.forEach(
+            mistake -> log.error("{}; keeping the previous definitions of this file", mistake));
         apply(defined);
         if (failed) {
           mistakes.add("could not apply all service files; see the agent's log");

@@ -75,7 +75,7 @@ final class DefinitionFile {
     boolean json = file.toString().endsWith(".json");
     Node root = compose(json ? text.replace('\t', ' ') : text);
     if (!(root instanceof MappingNode mapping)) {
-      throw invalid(root, "must have \"service\" or \"services\"");
+      throw invalid(root, "the file must have the key \"service\" or \"services\"");
     }
     List<Registration> services = new ArrayList<>();
     for (NodeTuple entry : mapping.getValue()) {

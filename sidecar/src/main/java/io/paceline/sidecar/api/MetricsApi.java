@@ -49,7 +49,9 @@ public final class MetricsApi {
   private HttpReply readiness() {
     Freshness freshness = catalog.snapshot().sourceFreshness();
     if (!freshness.isUnknown() && !node.wan().isReady()) {
-      return HttpReply.text(503, "waiting for the gossip pool and its linked datacenters\n");
+      return HttpReply.text(
+          503,
+          "waiting for the first data from the local cluster and from its linked datacenters\n");
     }
     return switch (freshness.state()) {
       case CURRENT -> HttpReply.text(200, "ready\n");

@@ -55,7 +55,8 @@ public final class PageApi {
   }
 
   private static CompletionStage<HttpReply> page() {
-    HttpReply there = HttpReply.text(307, "the page is at /ui/\n").withHeader("Location", "/ui/");
+    HttpReply there =
+        HttpReply.text(307, "the web page is at /ui/\n").withHeader("Location", "/ui/");
     return CompletableFuture.completedStage(there);
   }
 
@@ -63,7 +64,7 @@ public final class PageApi {
     String name = call.rest().isEmpty() ? "index.html" : call.rest();
     Matcher known = NAME.matcher(name);
     if (!known.matches()) {
-      throw new HttpProblem(404, "the page has no such file");
+      throw new HttpProblem(404, "the web page has no such file");
     }
     return HttpReply.of(200, Map.of("Content-Type", TYPES.get(known.group(1))), contents(name))
         .withHeader("Cache-Control", "no-cache") // the next version may look different
@@ -81,7 +82,7 @@ public final class PageApi {
   private static Bytes read(String name) {
     try (InputStream file = PageApi.class.getResourceAsStream(FILES + name)) {
       if (file == null) {
-        throw new HttpProblem(404, "the page has no such file");
+        throw new HttpProblem(404, "the web page has no such file");
       }
       return Bytes.wrap(file.readAllBytes());
     } catch (IOException e) {

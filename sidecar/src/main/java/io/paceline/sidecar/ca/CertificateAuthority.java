@@ -88,7 +88,7 @@ public final class CertificateAuthority {
       throws GeneralSecurityException {
     X509Certificate certificate = (X509Certificate) own.getCertificate();
     if (certificate.getBasicConstraints() < 0) {
-      throw new GeneralSecurityException("its certificate is not that of a CA");
+      throw new GeneralSecurityException("it is not a CA certificate");
     }
     if (!own.getPrivateKey().getAlgorithm().equals("EC")) {
       throw new GeneralSecurityException("only a CA with an EC key is supported");

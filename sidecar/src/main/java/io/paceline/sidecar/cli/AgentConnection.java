@@ -19,7 +19,10 @@ final class AgentConnection {
   @Option(
       names = "--http-addr",
       paramLabel = "[https://]HOST[:PORT]",
-      description = "the agent's HTTP address (default: ${DEFAULT-VALUE})",
+      description =
+          "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, or "
+              + HttpOptions.DEFAULT_ADDRESS
+              + ")",
       defaultValue = "${env:PACELINE_HTTP_ADDR:-" + HttpOptions.DEFAULT_ADDRESS + "}")
   private String address = HttpOptions.DEFAULT_ADDRESS;
 
@@ -27,18 +30,21 @@ final class AgentConnection {
       names = "--http-token-file",
       paramLabel = "FILE",
       description =
-          "a token's secret; the agent's own user needs none (default: $PACELINE_HTTP_TOKEN_FILE)",
+          "file with the secret of a token; not needed by the user that runs the agent"
+              + " (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--http-ca-file",
       paramLabel = "FILE",
-      description = "CA of an https:// address, PEM (default: $PACELINE_HTTP_CA_FILE)",
+      description =
+          "CA certificate of an 'https://' address, in PEM format (default:"
+              + " $PACELINE_HTTP_CA_FILE, or the trust store of the JVM)",
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;
 
-  @Option(names = "--json", description = "print JSON")
+  @Option(names = "--json", description = "print JSON instead of text")
   private boolean json;
 
   AgentClient client() throws CommandFailure {

@@ -12,7 +12,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "datacenters",
-    description = "Show the linked datacenters in failover order, and the agent's links.",
+    description = {
+      "List the linked datacenters and the links of the agent.",
+      "The datacenters are in failover order."
+    },
     mixinStandardHelpOptions = true)
 final class DatacentersCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

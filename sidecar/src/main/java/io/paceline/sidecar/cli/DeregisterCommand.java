@@ -8,10 +8,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "deregister",
-    description = "Deregister a service of the agent.",
+    description = "Remove a service instance that is registered with the agent.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline deregister web-1"},
     mixinStandardHelpOptions = true)
 final class DeregisterCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "ID", description = "the instance's ID, as 'paceline services' shows it")
+  @Parameters(
+      paramLabel = "ID",
+      description = "ID of the instance, as 'paceline services' shows it")
   private String id = "";
 
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -16,30 +16,39 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "drain",
-    description = "Take a service out of all answers before it stops, and wait until members know.",
+    description = {
+      "Stop new requests to an instance before you shut it down.",
+      "The command returns when all members have acknowledged the drain. If some have"
+          + " not done so after 3 seconds, it names them and exits with code 10."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline drain web-1"},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class DrainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "the instance's ID, as 'paceline services' shows it")
+      description = "ID of the instance, as 'paceline services' shows it")
   private @Nullable String id;
 
-  @Option(names = "--all", description = "every instance of this agent, in place of an ID")
+  @Option(names = "--all", description = "drain all instances of the agent, instead of one ID")
   private boolean all;
 
   @Option(
       names = "--linger",
       paramLabel = "TIME",
-      description = "then wait this long for clients that poll, such as a DNS TTL (default: 0s)")
+      description =
+          "time to wait afterwards for clients that cache or poll, such as a DNS TTL"
+              + " (default: 0s)")
   private String linger = "0s";
 
   @Option(
       names = "--stop-time",
       paramLabel = "TIME",
       description =
-          "the drain ends when the service has restarted, or after this time (default: 90s)")
+          "how long the instance may take to stop; the drain ends after this time, or when"
+              + " the instance has restarted (default: 90s)")
   private String stopTime = "";
 
   @Option(names = "--off", description = "end the drain now")

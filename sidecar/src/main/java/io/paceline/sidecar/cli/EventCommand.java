@@ -8,18 +8,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "event",
     description = "Send an event to all members.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline event deploy v2"},
     mixinStandardHelpOptions = true)
 final class EventCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "event name")
+  @Parameters(index = "0", paramLabel = "NAME", description = "name of the event")
   private String name = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "PAYLOAD",
-      description = "event payload; at most 512 bytes including the name")
+      description = "data of the event; at most 512 bytes together with the name")
   private String payload = "";
 
   @Override

@@ -2,39 +2,40 @@ package io.paceline.sidecar.cli;
 
 /** The exit status of a command. The numbers are stable, so scripts can rely on them. */
 enum ExitCode {
-  /** Success. */
-  OK(0),
-  /** An unexpected error; the message has the details. */
-  FAILED(1),
-  /** The command line is wrong: an unknown option, a bad value, tags that are too large. */
-  USAGE(2),
-  /**
-   * Something is not available at the moment, and another attempt may succeed: a port or the data
-   * directory is in use, this host does not have the address, or the agent ran out of memory.
-   */
-  UNAVAILABLE(3),
-  /** A key, token or TLS file is missing, readable by other users, or invalid. */
-  BAD_KEY(4),
-  /** No agent answers at the HTTP address. */
-  AGENT_UNREACHABLE(5),
-  /** The agent rejected the request. */
-  REFUSED(6),
-  /** It would listen beyond loopback without protection. */
-  UNSAFE(7),
-  /** The data directory cannot be used: it belongs to another user, or is read-only. */
-  DATA_DIRECTORY(8),
-  /** Another process in the cluster has the node's name and keeps it. */
-  NAME_TAKEN(9),
-  /** The change is in effect, but some members have not acknowledged it in time. */
-  UNACKNOWLEDGED(10);
+  OK(0, "The command succeeded, or the agent was stopped normally."),
+  FAILED(1, "An unexpected error occurred. The message has the details."),
+  USAGE(2, "An option or a value is invalid."),
+  UNAVAILABLE(
+      3,
+      "Something is not available now, and a later attempt may succeed: a port or the"
+          + " data directory is in use, a port is privileged, this host does not have the"
+          + " address, or the agent ran out of memory."),
+  BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
+  AGENT_UNREACHABLE(5, "No agent can be reached at the HTTP address."),
+  REFUSED(6, "The agent rejected the request. The message says why."),
+  UNSAFE(
+      7,
+      "The agent would listen on an address other than loopback without a key, tokens"
+          + " or TLS."),
+  DATA_DIRECTORY(
+      8, "The data directory cannot be used: it belongs to another user, or is read-only."),
+  NAME_TAKEN(9, "Another member has the agent's name. Choose another name with --node."),
+  UNACKNOWLEDGED(10, "The drain is in effect, but some members have not acknowledged it in time.");
 
   private final int status;
+  private final String meaning;
 
-  ExitCode(int status) {
+  ExitCode(int status, String meaning) {
     this.status = status;
+    this.meaning = meaning;
   }
 
   int status() {
     return status;
+  }
+
+  /** For the help and the documentation. */
+  String meaning() {
+    return meaning;
   }
 }

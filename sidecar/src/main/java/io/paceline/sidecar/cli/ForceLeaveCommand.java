@@ -9,15 +9,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "force-leave",
-    description = "Mark a failed member as left; an alive member refutes it.",
+    description = {
+      "Mark a failed member as left.",
+      "Its peers then stop trying to reconnect to it. If the member is alive, it"
+          + " refutes this and stays in the cluster."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline force-leave --prune web-3"},
     mixinStandardHelpOptions = true)
 final class ForceLeaveCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "NAME", description = "the member")
+  @Parameters(paramLabel = "NAME", description = "name of the member")
   private String name = "";
 
-  @Option(names = "--prune", description = "also remove it from all member lists")
+  @Option(names = "--prune", description = "also remove it from all member lists at once")
   private boolean prune;
 
   @Override
@@ -29,7 +35,11 @@ final class ForceLeaveCommand implements Callable<Integer> {
       done.addProperty("Left", name);
       System.out.println(done);
     } else {
-      System.out.println("marked " + name + " as left" + (prune ? " and to be pruned" : ""));
+      System.out.println(
+          "marked "
+              + name
+              + " as left"
+              + (prune ? "; members will remove it from their lists" : ""));
     }
     return ExitCode.OK.status();
   }

@@ -11,12 +11,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "join",
-    description = "Join a cluster through one of its members.",
+    description = "Make the agent join a cluster through one of its members.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline join 10.0.0.2"},
     mixinStandardHelpOptions = true)
 final class JoinCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "HOST[:PORT]", arity = "1..*", description = "a member's gossip address")
+  @Parameters(
+      paramLabel = "HOST[:PORT]",
+      arity = "1..*",
+      description = "gossip address of a member")
   private List<String> members = new ArrayList<>();
 
   @Override

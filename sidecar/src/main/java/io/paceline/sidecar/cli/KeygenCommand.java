@@ -23,7 +23,12 @@ import picocli.CommandLine.Option;
 /** A new gossip key, like {@code serf keygen}, or the whole file that {@code --key-file} reads. */
 @Command(
     name = "keygen",
-    description = "Generate a gossip key. All agents of a cluster need the same one.",
+    description = {
+      "Generate a key that encrypts gossip.",
+      "All agents of a cluster need the same key."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline keygen --file cluster.key"},
     mixinStandardHelpOptions = true)
 final class KeygenCommand implements Callable<Integer> {
   private static final int KEY_BYTES = 32; // AES-256
@@ -31,7 +36,7 @@ final class KeygenCommand implements Callable<Integer> {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "new file for --key-file, mode 0600 (default: standard output)")
+      description = "file to create for --key-file, with mode 0600 (default: print the key)")
   private @Nullable Path file;
 
   @Override

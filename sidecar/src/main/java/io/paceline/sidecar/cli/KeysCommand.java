@@ -25,7 +25,14 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "keys",
-    description = "List or change the gossip keys of all members: install, use, then remove.",
+    description = {
+      "List or change the gossip keys of all members.",
+      "To replace a key, run 'install', then 'use', then 'remove'. If a member does not"
+          + " respond, the command names it and exits with code 6. Repeat each step until it"
+          + " succeeds before you start the next."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline keys install new.key", "paceline keys list"},
     mixinStandardHelpOptions = true)
 final class KeysCommand implements Callable<Integer> {
   private static final Map<String, String> METHODS =
@@ -36,19 +43,24 @@ final class KeysCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "list|install|use|remove",
-      description = "keyring operation")
+      description =
+          "'list' shows the keys in use. 'install' adds all keys of FILE. 'use' makes"
+              + " members encrypt with the first key of FILE. 'remove' deletes the key of FILE,"
+              + " which must have exactly one")
   private String action = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "has the format of --key-file, mode 0600 (default: standard input)")
+      description = "keys in the format of --key-file, with mode 0600 (default: standard input)")
   private @Nullable Path file;
 
   @Option(
       names = "--reveal",
-      description = "list the keys themselves instead of their fingerprints")
+      description =
+          "list the keys themselves; otherwise each is shown as its fingerprint, a prefix"
+              + " of the SHA-256 hash of its text")
   private boolean reveal;
 
   @Override
@@ -81,7 +93,9 @@ final class KeysCommand implements Callable<Integer> {
     List<Bytes> keys = read();
     if (action.equals("remove") && keys.size() > 1) {
       throw new IllegalArgumentException(
-          "keys remove takes one key, but there are " + keys.size() + ": put it into its own file");
+          "'keys remove' takes one key, but got "
+              + keys.size()
+              + "; put the key to remove into a file of its own");
     }
     return action.equals("use") ? keys.subList(0, 1) : keys;
   }

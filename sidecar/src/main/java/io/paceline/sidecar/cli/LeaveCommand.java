@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "leave",
-    description = "Leave the cluster gracefully and stop the agent.",
+    description = "Make the agent leave the cluster and stop.",
     mixinStandardHelpOptions = true)
 final class LeaveCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -8,17 +8,30 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "maint",
-    description =
-        "Put the agent's services, or one of them, into maintenance: critical until --off.",
+    description = {
+      "Start or end maintenance of the agent's instances.",
+      "An instance in maintenance is critical, so clients do not choose it."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {
+      "paceline maint --service web-1 --reason upgrade",
+      "paceline maint --service web-1 --off"
+    },
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class MaintCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Option(names = "--service", paramLabel = "ID", description = "only this one (default: all)")
+  @Option(
+      names = "--service",
+      paramLabel = "ID",
+      description = "ID of one instance (default: all instances of the agent)")
   private String service = "";
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "shown as the check's output")
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "text that is shown as the output of the check")
   private String reason = "";
 
   @Option(names = "--off", description = "end the maintenance")
@@ -39,7 +52,7 @@ final class MaintCommand implements Callable<Integer> {
     } else {
       System.out.println(
           (service.isEmpty() ? "all services of the agent" : "service " + service)
-              + (off ? ": maintenance has ended" : ": in maintenance, until maint --off"));
+              + (off ? ": maintenance has ended" : ": in maintenance; end it with --off"));
     }
     return ExitCode.OK.status();
   }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "members",
-    description = "Show the members of the cluster.",
+    description = "List the members of the cluster.",
     mixinStandardHelpOptions = true)
 final class MembersCommand implements Callable<Integer> {
   private static final String[] STATUS = {"none", "alive", "leaving", "left", "failed"};

@@ -8,14 +8,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "monitor", description = "Follow the agent's log.", mixinStandardHelpOptions = true)
+@Command(
+    name = "monitor",
+    description = "Show the log of the agent as it is written.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline monitor --log-level debug"},
+    mixinStandardHelpOptions = true)
 final class MonitorCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Option(
       names = "--log-level",
       paramLabel = "trace|debug|info|warn|error",
-      description = "lowest level to show, independent of the agent's (default: ${DEFAULT-VALUE})",
+      description =
+          "lowest level to show, whatever the agent's own level is (default:"
+              + " ${DEFAULT-VALUE})",
       defaultValue = "info")
   private String level = "info";
 

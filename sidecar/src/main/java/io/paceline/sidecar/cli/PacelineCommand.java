@@ -7,7 +7,9 @@ import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.options.UnsafeBindException;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
@@ -28,13 +30,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = PacelineCommand.Version.class,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    footer = {
-      "",
-      "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 not available now,",
-      "4 bad key file, 5 agent unreachable, 6 request rejected, 7 unsafe address,",
-      "8 bad data directory, 9 node name in use, 10 drain not acknowledged."
-    })
+    exitCodeListHeading = "%nExit codes:%n",
+    footer = {"", "Run 'paceline COMMAND --help' for the options of a command."})
 public final class PacelineCommand implements Runnable {
+  /** The heading of a footer whose lines are examples of the command. */
+  static final String EXAMPLE = "%nExample:%n";
+
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
   private PacelineCommand() {}
@@ -87,6 +88,14 @@ public final class PacelineCommand implements Runnable {
             new HelpCommand())) {
       commandLine.addSubcommand(command);
     }
+    for (CommandLine command : commandLine.getSubcommands().values()) {
+      command.getCommandSpec().versionProvider(new Version()); // each has --version
+    }
+    Map<String, String> exitCodes = new LinkedHashMap<>();
+    for (ExitCode code : ExitCode.values()) {
+      exitCodes.put(Integer.toString(code.status()), code.meaning());
+    }
+    commandLine.getCommandSpec().usageMessage().exitCodeList(exitCodes);
     return withHandlers(commandLine);
   }
 
@@ -100,7 +109,7 @@ public final class PacelineCommand implements Runnable {
   /** Runs if no subcommand is given, which is a usage error. */
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing");
+    throw new ParameterException(spec.commandLine(), "no command was given");
   }
 
   private static int onMisuse(ParameterException misuse, String[] words) {

@@ -17,33 +17,40 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "query",
     description = "Send a query to members and show their responses.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline query uptime --tag role=db"},
     mixinStandardHelpOptions = true)
 final class QueryCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "query name")
+  @Parameters(index = "0", paramLabel = "NAME", description = "name of the query")
   private String name = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "PAYLOAD",
-      description = "data for the query handlers")
+      description = "data for the members that handle the query")
   private String payload = "";
 
-  @Option(names = "--node", paramLabel = "NAME", description = "only this member; may be repeated")
+  @Option(
+      names = "--node",
+      paramLabel = "NAME",
+      description = "ask only this member; may be repeated")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
       names = "--tag",
       paramLabel = "KEY=EXPRESSION",
-      description = "only members whose tag matches; may be repeated")
+      description = "ask only members whose tag matches the regular expression; may be repeated")
   private List<String> tags = new ArrayList<>();
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "such as 2s, at most 20s (default: depends on the cluster size)")
+      description =
+          "how long to wait for responses, at most '20s' (default: depends on the size of"
+              + " the cluster)")
   private String timeout = "";
 
   @Override

@@ -15,7 +15,12 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "register",
-    description = "Register a service with the agent, or replace the one with the same ID.",
+    description = {
+      "Register a service instance with the agent.",
+      "It replaces the agent's instance with the same ID, if there is one."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline register --name web --port 8080 --check http://127.0.0.1:8080/"},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class RegisterCommand implements Callable<Integer> {
@@ -25,40 +30,56 @@ final class RegisterCommand implements Callable<Integer> {
 
   private static final String CHECK_INTERVAL = "10s";
 
-  @Option(names = "--name", paramLabel = "NAME", required = true, description = "service name")
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      required = true,
+      description = "name of the service")
   private String name = "";
 
-  @Option(names = "--port", paramLabel = "PORT", required = true, description = "0 to 65535")
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      required = true,
+      description = "port of the instance, from 0 to 65535")
   private int port;
 
-  @Option(names = "--id", paramLabel = "ID", description = "default: the service's name")
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "ID of the instance; unique at this agent (default: the name of the service)")
   private String id = "";
 
   @Option(
       names = "--address",
       paramLabel = "IP",
-      description = "IP address or host name (default: the node's address)")
+      description = "IP address or host name of the instance (default: the address of the agent)")
   private String address = "";
 
-  @Option(names = "--tag", paramLabel = "TAG", description = "may be repeated")
+  @Option(
+      names = "--tag",
+      paramLabel = "TAG",
+      description = "tag that clients can filter by; may be repeated")
   private List<String> tags = new ArrayList<>();
 
   @Option(
       names = "--attr",
       paramLabel = "KEY[=VALUE]",
-      description = "attribute for the TXT record; may be repeated")
+      description = "attribute for the DNS TXT record; may be repeated")
   private List<String> attributes = new ArrayList<>();
 
   @Option(
       names = "--check",
       paramLabel = "URL",
-      description = "checked every 10 s: http://, https://, tcp:// or grpc://HOST:PORT[/...]")
+      description =
+          "health check that the agent runs every 10 seconds: an 'http://', 'https://',"
+              + " 'tcp://' or 'grpc://' URL")
   private String check = "";
 
   @Option(
       names = "--transport",
       paramLabel = "tcp|udp",
-      description = "default: ${DEFAULT-VALUE}",
+      description = "protocol in the DNS-SD name of the service (default: ${DEFAULT-VALUE})",
       defaultValue = "tcp")
   private String transport = "tcp";
 

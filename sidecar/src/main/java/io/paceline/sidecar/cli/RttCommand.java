@@ -10,19 +10,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "rtt",
-    description = "Estimate the round trip between two members.",
+    description = "Estimate the round-trip time between two members.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline rtt web-1 web-3"},
     mixinStandardHelpOptions = true)
 final class RttCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "A", description = "a member")
+  @Parameters(index = "0", paramLabel = "A", description = "name of a member")
   private String from = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "B",
-      description = "another member (default: the agent)")
+      description = "name of another member (default: the agent)")
   private @Nullable String to;
 
   @Override

@@ -16,15 +16,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "services",
-    description = "Show the service instances of the cluster.",
+    description = "List the service instances of the whole cluster.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline services web"},
     mixinStandardHelpOptions = true)
 final class ServicesCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "SERVICE", description = "only these services")
+  @Parameters(paramLabel = "SERVICE", description = "list only these services (default: all)")
   private List<String> services = new ArrayList<>();
 
-  @Option(names = "--dc", paramLabel = "NAME", description = "of another datacenter")
+  @Option(
+      names = "--dc",
+      paramLabel = "NAME",
+      description = "datacenter to list (default: that of the agent)")
   private String datacenter = "";
 
   @Override

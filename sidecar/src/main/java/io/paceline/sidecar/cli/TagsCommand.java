@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "tags",
-    description = "Change the agent's tags until it restarts.",
+    description = {"Change the tags of the agent.", "The change lasts until the agent restarts."},
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline tags --set role=db --delete old"},
     mixinStandardHelpOptions = true)
 final class TagsCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
@@ -22,10 +24,10 @@ final class TagsCommand implements Callable<Integer> {
       names = "--set",
       converter = OptionValues.Pair.class,
       paramLabel = "KEY=VALUE",
-      description = "may be repeated")
+      description = "add a tag or change its value; may be repeated")
   private List<Map.Entry<String, String>> set = new ArrayList<>();
 
-  @Option(names = "--delete", paramLabel = "KEY", description = "may be repeated")
+  @Option(names = "--delete", paramLabel = "KEY", description = "remove a tag; may be repeated")
   private List<String> deleted = new ArrayList<>();
 
   @Override

@@ -28,25 +28,34 @@ import picocli.CommandLine.Spec;
 /** Consul's {@code tls ca create} and {@code tls cert create} in one step. */
 @Command(
     name = "tls",
-    description = "Create or renew gateways' certificates, and a CA if there is none.",
+    description = {
+      "Create or renew the certificates that link datacenters.",
+      "If the directory has no certificate authority (CA), the command creates one that"
+          + " is valid for ten years."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline tls paris berlin"},
     mixinStandardHelpOptions = true)
 final class TlsCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DATACENTER",
       arity = "1..*",
-      description = "writes DATACENTER-gateway.pem and .key, for all its gateways")
+      description =
+          "datacenter whose gateways get the files 'DATACENTER-gateway.pem' and"
+              + " 'DATACENTER-gateway.key'")
   private List<String> datacenters = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIRECTORY",
-      description = "place of ca.pem, ca.key and the new files (default: the current one)")
+      description =
+          "directory of 'ca.pem', 'ca.key' and the new files (default: the current directory)")
   private Path directory = Path.of("");
 
   @Option(
       names = "--days",
       paramLabel = "COUNT",
-      description = "lifetime of the certificates (default: ${DEFAULT-VALUE}); a CA has ten years")
+      description = "how many days the certificates are valid (default: ${DEFAULT-VALUE})")
   private int days = 365;
 
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli

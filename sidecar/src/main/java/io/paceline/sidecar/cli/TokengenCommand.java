@@ -18,7 +18,12 @@ import picocli.CommandLine.Spec;
 /** A new token: its secret goes to standard output, its hash into the agent's file. */
 @Command(
     name = "tokengen",
-    description = "Generate a token for the HTTP API, and print its secret once.",
+    description = {
+      "Generate a token for the HTTP API.",
+      "The command prints the secret of the token once, and stores only its hash."
+    },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline tokengen --file tokens web read,register:web"},
     mixinStandardHelpOptions = true)
 final class TokengenCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
@@ -27,16 +32,21 @@ final class TokengenCommand implements Callable<Integer> {
       names = "--file",
       paramLabel = "FILE",
       required = true,
-      description = "the file of --http-tokens; it is created, or gets one more line")
+      description = "file for --http-tokens; the command creates it, or adds a line")
   private Path file = Path.of("");
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "identifies the token in the log")
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "name that identifies the token in the agent's log")
   private String name = "";
 
   @Parameters(
       index = "1",
       paramLabel = "RIGHTS",
-      description = "read, register:SERVICE, register:PREFIX* or operate; several with commas")
+      description =
+          "'read', 'register:SERVICE', 'register:PREFIX*' or 'operate'; separate several"
+              + " with commas")
   private String rights = "";
 
   @Override

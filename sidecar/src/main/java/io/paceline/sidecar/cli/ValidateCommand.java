@@ -18,7 +18,11 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "validate",
-    description = "Check an agent's options and print the effective configuration.")
+    description = {
+      "Check the options of an agent without starting it.",
+      "It takes the same options as 'paceline agent', and prints each given option with"
+          + " the source of its value."
+    })
 final class ValidateCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
     description = "Show the version of this program.",
     mixinStandardHelpOptions = true)
 final class VersionCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "print JSON")
+  @Option(names = "--json", description = "print JSON instead of text")
   private boolean json;
 
   @Override

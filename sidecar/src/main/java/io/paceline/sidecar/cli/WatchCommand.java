@@ -21,9 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = {
-      "Show members, services or events, and follow their changes.",
-      "With --json each line is one object: Event and Data."
+      "Show members, services or events, and then each change.",
+      "With --json, each line is one object with the fields 'Event' and 'Data'."
     },
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline watch services web"},
     mixinStandardHelpOptions = true)
 final class WatchCommand implements Callable<Integer> {
   /** The agent sends a keep-alive every 10 s. */
@@ -37,14 +39,14 @@ final class WatchCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "members|services|events",
-      description = "members, service instances, or events sent by 'event'")
+      description = "what to watch; events are those that 'paceline event' sends")
   private String topic = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "SERVICE",
-      description = "only instances of this service")
+      description = "show only the instances of this service")
   private @Nullable String service;
 
   private final WatchTable table = new WatchTable();
@@ -53,7 +55,7 @@ final class WatchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     if (service != null && !topic.equals("services")) {
-      throw new IllegalArgumentException("only services can be followed by name");
+      throw new IllegalArgumentException("a service name can be given only after 'watch services'");
     }
     String only = service == null ? "" : "&service=" + AgentClient.encode(service);
     String path = "/v1/paceline/changes?topic=" + AgentClient.encode(topic) + only;

@@ -13,11 +13,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "why",
     description = "Show why a member was suspected or declared dead.",
+    footerHeading = PacelineCommand.EXAMPLE,
+    footer = {"paceline why web-3"},
     mixinStandardHelpOptions = true)
 final class WhyCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "NAME", description = "the member")
+  @Parameters(paramLabel = "NAME", description = "name of the member")
   private String name = "";
 
   @Override

@@ -37,13 +37,18 @@ import picocli.CommandLine.Spec;
  * Its methods, and those of the mixins, read files and resolve addresses. They throw {@link
  * IllegalArgumentException} for a wrong value, {@link BindException} for an address that is missing
  * at the moment, and {@link KeyFileException} for an unusable secret. Not thread-safe.
+ *
+ * <p>An option's description is its only documentation: docs/reference/agent-options.md is
+ * generated from it. The first element is a summary that may end in "(default: ...)". Further
+ * elements are sentences for {@code --help-all} and that page. Literal text is in single quotes.
  */
 @Command(
     abbreviateSynopsis = true,
     footer = {
       "",
-      "--data-dir is PACELINE_DATA_DIR in the environment and data-dir in the file of",
-      "--config, and so on. Flags override the environment, which overrides the file."
+      "Each option can also be set in the environment or in the file of --config. For",
+      "example, --data-dir is PACELINE_DATA_DIR in the environment, and data-dir in the",
+      "file. Flags override the environment, which overrides the file."
     })
 public final class AgentOptions {
   private static final String HELP_ALL = "--help-all";
@@ -194,7 +199,9 @@ public final class AgentOptions {
             (title, section) ->
                 text.append(help.createHeading("%n@|bold %s:|@%n", title))
                     .append(table(help, section, all)));
-    return all ? text.toString() : "%s%n%s lists all options.%n".formatted(text, HELP_ALL);
+    return all
+        ? text.toString()
+        : "%s%n%s lists all options, with more details.%n".formatted(text, HELP_ALL);
   }
 
   private static TextTable table(Help help, CommandSpec section, boolean all) {
@@ -212,6 +219,9 @@ public final class AgentOptions {
         table.addRowValues(
             help.colorScheme().optionText(option.longestName()).concat(" " + label + more),
             help.colorScheme().text(option.description()[0]));
+        for (int i = 1; all && i < option.description().length; i++) {
+          table.addRowValues("", option.description()[i]);
+        }
       }
     }
     return table;

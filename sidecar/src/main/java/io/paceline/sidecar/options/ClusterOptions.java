@@ -27,51 +27,78 @@ public final class ClusterOptions {
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "unique name (default: the host name)")
+      description = "name of this agent; unique in the cluster (default: the host name)")
   private @Nullable String node;
 
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS[:PORT]",
-      description = "gossip address, UDP and TCP (default: ${DEFAULT-VALUE})")
+      description = {
+        "address for gossip, over UDP and TCP (default: ${DEFAULT-VALUE})",
+        "If the address is an interface, a block or all addresses, the agent follows the"
+            + " address changes of its host. Any address other than loopback requires --key-file"
+            + " or --allow-unencrypted."
+      })
   private String bind = "127.0.0.1:" + GossipConfig.DEFAULT_PORT;
 
   @Option(
       names = "--advertise",
       paramLabel = "ADDRESS[:PORT]",
-      description = "address that peers connect to (default: that of --bind)")
+      description = {
+        "gossip address that peers connect to (default: the address of --bind)",
+        "If --bind names all addresses, the default is the private address of this host."
+            + " The agent logs a peer whose packets come from another address than the"
+            + " advertised one, and warns if peers cannot reach its own."
+      })
   private @Nullable String advertise;
 
   @Option(
       names = "--join",
       paramLabel = "SEED",
       split = SeedSyntax.SEPARATOR,
-      description = "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
+      description = {
+        "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND",
+        "The agent resolves each seed again every 15 seconds, and less often in a large"
+            + " cluster. It connects to every address that does not belong to an alive member."
+      })
   private List<String> seeds = List.of();
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "label that separates clusters on one network")
+      description = {
+        "label that keeps clusters on one network apart",
+        "The agent ignores members that have another label or none. This is the label of"
+            + " memberlist; the agents of Serf and Consul have none."
+      })
   private @Nullable String label;
 
   @Option(
       names = "--profile",
       paramLabel = "lan|wan|local",
-      description = "gossip timing; the same on all members (default: ${DEFAULT-VALUE})")
+      description = {
+        "timing of gossip and failure detection (default: ${DEFAULT-VALUE})",
+        "All members of a cluster must use the same profile."
+      })
   private String profile = "lan";
 
   @Option(
       names = "--tag",
       paramLabel = "KEY=VALUE",
       converter = Pair.class,
-      description = "tag of this member; at most 512 bytes in total")
+      description = {
+        "tag of this member, which all members can read",
+        "All tags together may have 512 bytes."
+      })
   private List<Map.Entry<String, String>> tags = List.of();
 
   @Option(
       names = "--dc",
       paramLabel = "NAME",
-      description = "datacenter (default: ${DEFAULT-VALUE})")
+      description = {
+        "name of this agent's datacenter (default: ${DEFAULT-VALUE})",
+        "It must be one DNS label."
+      })
   private String datacenter = Paceline.DEFAULT_DATACENTER;
 
   @Option(
@@ -79,7 +106,11 @@ public final class ClusterOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description = "do not leave the cluster on SIGINT or SIGTERM (default: ${DEFAULT-VALUE})")
+      description = {
+        "on SIGINT or SIGTERM, stop without leaving the cluster (default: ${DEFAULT-VALUE})",
+        "The agent does not leave Consul either. If it restarts quickly, its services"
+            + " stay in the catalog."
+      })
   private boolean skipLeaveOnInterrupt = false;
 
   @Option(
@@ -87,22 +118,33 @@ public final class ClusterOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description = "whether SIGTERM leaves the cluster (default: the same as SIGINT)")
+      description = {
+        "whether SIGTERM makes the agent leave the cluster (default: the same as SIGINT)",
+        "For SIGTERM, this overrides --skip-leave-on-interrupt."
+      })
   private @Nullable Boolean leaveOnTerminate;
 
   @Option(
       names = "--restart-grace",
       paramLabel = "TIME",
       converter = Time.class,
-      description =
-          "how long peers wait for an agent that stops without leaving, at most 1m (default: 0s)")
+      description = {
+        "how long peers wait for an agent that stops without leaving (default: 0s)",
+        "The agent announces this time when it stops, and its peers declare it dead that"
+            + " much later. It must be '0s', or from '1s' to '1m'."
+      })
   private Duration restartGrace = Duration.ZERO;
 
   @Option(
       names = "--reconnect-timeout",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "how long members that have failed or left are remembered (default: 24h)")
+      description = {
+        "how long the agent remembers members that have failed or left (default: 24h)",
+        "For a failed member of Consul's LAN pool, the default is three days."
+            + " An agent that is cut off for longer forgets its peers, and then answers that"
+            + " their services do not exist."
+      })
   private @Nullable Duration reconnectTimeout;
 
   public String node() {
@@ -159,7 +201,7 @@ public final class ClusterOptions {
           case "local" -> GossipTuning.local();
           default ->
               throw new IllegalArgumentException(
-                  "profile must be lan, wan or local, not \"" + profile + "\"");
+                  "--profile must be lan, wan or local, not \"" + profile + "\"");
         };
     ifGiven(reconnectTimeout, tuning::reconnectTimeout);
     GossipConfig.Builder gossip = GossipConfig.builder(node()).tuning(tuning.build());
@@ -180,7 +222,11 @@ public final class ClusterOptions {
     String tagged = all.put("dc", datacenter());
     if (tagged != null && !tagged.equals(datacenter)) {
       throw new IllegalArgumentException(
-          "tag dc=" + tagged + " contradicts the datacenter (" + datacenter + ")");
+          "tag dc="
+              + tagged
+              + " contradicts the datacenter ("
+              + datacenter
+              + "); set the datacenter with --dc only");
     }
     return all;
   }

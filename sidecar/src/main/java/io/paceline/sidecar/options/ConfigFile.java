@@ -71,7 +71,7 @@ final class ConfigFile {
       return Map.of();
     }
     if (!(root instanceof MappingNode mapping)) {
-      throw invalid(root, "must be a mapping of options");
+      throw invalid(root, "the file must be a mapping of options");
     }
     Map<String, List<String>> options = new HashMap<>();
     for (NodeTuple entry : mapping.getValue()) {
@@ -93,7 +93,7 @@ final class ConfigFile {
     } catch (MarkedYAMLException e) {
       throw invalid(Optional.ofNullable(e.getProblemMark()), String.valueOf(e.getProblem()));
     } catch (YAMLException e) {
-      throw new IllegalArgumentException(file + ": not YAML", e);
+      throw new IllegalArgumentException(file + ": the file is not valid YAML", e);
     }
   }
 
@@ -121,7 +121,7 @@ final class ConfigFile {
     if (node instanceof ScalarNode text) {
       return text.getValue();
     }
-    throw invalid(node, "expected a scalar value");
+    throw invalid(node, "expected a single value, not a list or a mapping");
   }
 
   private IllegalArgumentException invalid(Node node, String what) {

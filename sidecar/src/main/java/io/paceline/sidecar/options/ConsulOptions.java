@@ -41,70 +41,107 @@ public final class ConsulOptions {
       names = "--consul",
       paramLabel = "HOST[:PORT]",
       split = ",",
-      description = "Consul's servers; https:// for TLS")
+      description = {
+        "HTTP addresses of Consul's servers",
+        "The agent calls the servers directly, so the host needs no Consul agent. It uses"
+            + " TLS if the address begins with 'https://', or if a TLS option for Consul is"
+            + " given. --dc must be the datacenter of these servers."
+      })
   private List<String> servers = List.of();
 
   @Option(
       names = "--consul-token-file",
       paramLabel = "FILE",
-      description = "ACL token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)")
+      description = {
+        "file with the agent's ACL token for Consul (default: $CONSUL_HTTP_TOKEN_FILE,"
+            + " then $CONSUL_HTTP_TOKEN)",
+        "No option takes the token itself, because every user of the host can read a"
+            + " command line."
+      })
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--consul-default-token-file",
       paramLabel = "FILE",
-      description = "ACL token for HTTP requests without one (default: anonymous)")
+      description = {
+        "file with the ACL token for HTTP requests that carry none (default: Consul's"
+            + " anonymous token)",
+        "Consul calls this setting 'acl.tokens.default'."
+      })
   private @Nullable Path defaultTokenFile;
 
-  @Option(names = "--consul-ca-file", paramLabel = "FILE", description = "CA of the servers, PEM")
+  @Option(
+      names = "--consul-ca-file",
+      paramLabel = "FILE",
+      description = {
+        "CA certificates that the servers are verified with, in PEM format (default: the"
+            + " trust store of the JVM)",
+        "The agent always verifies the host name."
+      })
   private @Nullable Path caFile;
 
   @Option(
       names = "--consul-cert-file",
       paramLabel = "FILE",
-      description = "client certificate, PEM")
+      description = {
+        "client certificate for servers that require one, in PEM format",
+        "'consul tls cert create -client' writes such a file."
+      })
   private @Nullable Path certificateFile;
 
   @Option(
       names = "--consul-key-file",
       paramLabel = "FILE",
-      description = "key of that certificate, PEM")
+      description = "private key of --consul-cert-file, in PEM format")
   private @Nullable Path keyFile;
 
   @Option(
       names = "--consul-tls-server-name",
       paramLabel = "NAME",
-      description =
-          "name in the servers' certificates, such as server.dc1.consul (default: their"
-              + " address)")
+      description = {
+        "name that the servers' certificates must have (default: the host of each address)",
+        "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server',"
+            + " which do not contain the servers' addresses."
+      })
   private @Nullable String tlsServerName;
 
   @Option(
       names = "--consul-dns",
       paramLabel = "gossip|consul|both",
-      description = "catalog that DNS and HTTP read (default: ${DEFAULT-VALUE})")
+      description = "which catalog the agent answers DNS and HTTP from (default: ${DEFAULT-VALUE})")
   private String source = "both";
 
   @Option(
       names = "--consul-merge",
       paramLabel = "SERVICE",
       split = ",",
-      description =
-          "services with instances in both catalogs, web* for a prefix, * for all; others"
-              + " that Consul knows are answered from Consul alone (default: none)")
+      description = {
+        "services that have instances in both gossip and Consul (default: none)",
+        "Give a name, a prefix such as 'web*', or '*' for all. The agent answers for any"
+            + " other service that Consul knows from Consul alone, so that a gossip member"
+            + " cannot bypass Consul's ACLs."
+      })
   private List<String> shared = List.of();
 
   @Option(
       names = "--consul-consistency",
       paramLabel = "stale|default|consistent",
-      description = "consistency mode of reads (default: ${DEFAULT-VALUE})")
+      description = {
+        "consistency mode in which the agent reads Consul's catalog (default:"
+            + " ${DEFAULT-VALUE})",
+        "'stale' is Consul's 'allow_stale'. It also works while the servers have no leader."
+      })
   private String consistency = "stale";
 
   @Option(
       names = "--consul-max-stale",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "use another server if one lags by more than this (default: 30s)")
+      description = {
+        "how far a server may lag behind its leader (default: 30s)",
+        "If it lags more, the agent switches to another server, and meanwhile answers"
+            + " from its cache."
+      })
   private @Nullable Duration maxStale;
 
   @Option(
@@ -112,15 +149,30 @@ public final class ConsulOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description = "register local services in Consul (default: ${DEFAULT-VALUE})")
+      description = {
+        "whether to register this agent's services in Consul (default: ${DEFAULT-VALUE})",
+        "The agent then also marks the services of dead peers as critical in Consul."
+      })
   private boolean register = true;
 
   @Option(
       names = "--consul-mirror",
-      description = "sync the services of --consul-merge between gossip and Consul, both ways")
+      description = {
+        "copy the instances of the services in --consul-merge between gossip and Consul,"
+            + " in both directions",
+        "Only one member of the cluster copies each instance."
+      })
   private boolean mirror;
 
-  @Option(names = LAN, description = "join the LAN gossip pool of Consul's servers")
+  @Option(
+      names = LAN,
+      description = {
+        "join the LAN gossip pool of Consul's servers, as a Consul client does",
+        "'consul members' then lists the agent, and Consul's catalog has a node of its"
+            + " name with the check 'serfHealth'. Put the servers' 'encrypt' key into"
+            + " --key-file, and give their datacenter as --dc. A seed without a port means port"
+            + " 8301."
+      })
   private boolean lanPool;
 
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
@@ -177,7 +229,8 @@ public final class ConsulOptions {
             .toArray(String[]::new);
     ConsulConfig plain = naming("--consul", () -> ConsulConfig.of(addresses));
     if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
-      throw new IllegalArgumentException("TLS options are given, but every --consul is http://");
+      throw new IllegalArgumentException(
+          "TLS options are given, but every address in --consul begins with http://");
     }
     ConsulConfig.Builder config = plain.toBuilder().token(token);
     ifGiven(tlsServerName, config::tlsServerName);
@@ -197,7 +250,7 @@ public final class ConsulOptions {
               ? PemTls.client(caFile)
               : PemTls.mutual(caFile, certificateFile, keyFile));
     } catch (IOException e) {
-      throw new IllegalArgumentException("Consul's TLS files: " + reason(e), e);
+      throw new IllegalArgumentException("could not use Consul's TLS files: " + reason(e), e);
     }
   }
 
@@ -218,7 +271,7 @@ public final class ConsulOptions {
       return ConsulToken.following(
           secrets.follow("token file " + file, () -> readText(file), ConsulToken::of));
     } catch (IOException e) {
-      throw new IllegalArgumentException("Consul's token file: " + reason(e), e);
+      throw new IllegalArgumentException("could not read Consul's token file: " + reason(e), e);
     }
   }
 
@@ -244,7 +297,7 @@ public final class ConsulOptions {
       case "both" -> AgentlessConfig.Source.BOTH;
       default ->
           throw new IllegalArgumentException(
-              "the source of answers must be gossip, consul or both, not \"" + source + "\"");
+              "--consul-dns must be gossip, consul or both, not \"" + source + "\"");
     };
   }
 

@@ -43,47 +43,61 @@ public final class DnsOptions {
   @Option(
       names = "--dns",
       paramLabel = "ADDRESS[:PORT]",
-      description = "DNS address, UDP and TCP (default: ${DEFAULT-VALUE})")
+      description = "address for DNS, over UDP and TCP (default: ${DEFAULT-VALUE})")
   private String bind = "127.0.0.1:" + PORT;
 
   @Option(
       names = "--dns-tls",
       paramLabel = "ADDRESS[:PORT]",
-      description = "address of DNS over TLS (default: none; port 853)")
+      description = {
+        "address for DNS over TLS (default: off)",
+        "The default port is 853. It requires --dns-tls-cert and --dns-tls-key."
+      })
   private @Nullable String tlsBind;
 
   @Option(
       names = "--dns-tls-cert",
       paramLabel = "FILE",
-      description = "its certificate chain, PEM; reloaded when it changes")
+      description = {
+        "certificate chain for DNS over TLS, in PEM format",
+        "The agent reloads the file when it changes."
+      })
   private @Nullable Path certificateFile;
 
   @Option(
       names = "--dns-tls-key",
       paramLabel = "FILE",
-      description = "its private key, PEM, mode 0600")
+      description = {
+        "private key of --dns-tls-cert, in PEM format",
+        "The file must have mode 0600."
+      })
   private @Nullable Path keyFile;
 
   @Option(
       names = "--dns-domain",
       paramLabel = "NAME",
-      description = "zone to serve (default: ${DEFAULT-VALUE})")
+      description = "domain that the agent answers for (default: ${DEFAULT-VALUE})")
   private String domain = "consul";
 
   @Option(
       names = "--dns-alt-domain",
       paramLabel = "NAME",
-      description = "alternative name of the zone")
+      description = "second domain that gets the same answers")
   private @Nullable String alternativeDomain;
 
-  @Option(names = "--dns-only-passing", description = "omit instances with a warning")
+  @Option(
+      names = "--dns-only-passing",
+      description = {
+        "omit instances that have a warning from DNS responses",
+        "Critical instances are always omitted."
+      })
   private boolean onlyPassing;
 
   @Option(
       names = "--dns-node-ttl",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "TTL of node records (default: 0s)")
+      description = "how long clients may cache the records of a node (default: 0s)")
   private @Nullable Duration nodeTtl;
 
   @Option(
@@ -91,14 +105,17 @@ public final class DnsOptions {
       paramLabel = "NAME=TIME",
       split = ",",
       converter = NamedTime.class,
-      description = "TTL of a service, of those with a prefix (web*), or of all (*) (default: 0s)")
+      description = {
+        "how long clients may cache the records of a service (default: 0s)",
+        "NAME is a service, a prefix such as 'web*', or '*' for all services."
+      })
   private List<Map.Entry<String, Duration>> serviceTtls = List.of();
 
   @Option(
       names = "--dns-negative-ttl",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "TTL of NXDOMAIN and empty responses (default: 0s)")
+      description = "how long clients may cache NXDOMAIN and empty responses (default: 0s)")
   private @Nullable Duration negativeTtl;
 
   @Option(
@@ -106,91 +123,130 @@ public final class DnsOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description =
-          "respond while Consul is unreachable (default: true, unless reads are consistent)")
+      description = {
+        "whether DNS answers from a stale catalog (default: true)",
+        "A catalog is stale while the agent is cut off from its peers, from Consul or"
+            + " from a linked datacenter. With 'false', the response is then SERVFAIL. The"
+            + " default is 'false' if --consul-dns is 'consul' and --consul-consistency is not"
+            + " 'stale'."
+      })
   private @Nullable Boolean allowStale;
 
   @Option(
       names = "--dns-max-stale",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "how long to respond while Consul is unreachable (default: 10 years)")
+      description = "how long DNS answers from a stale catalog (default: 10 years)")
   private @Nullable Duration maxStale;
 
   @Option(
       names = "--dns-recursor",
       paramLabel = "HOST[:PORT]",
       split = ",",
-      description = "resolvers for other names (default: refuse them)")
+      description = {
+        "DNS servers that get the queries for other domains (default: none)",
+        "Without this option, the agent refuses such queries."
+      })
   private List<String> recursors = List.of();
 
   @Option(
       names = "--dns-update-key",
       paramLabel = "FILE",
       split = ",",
-      description = "keys from tsig-keygen that may register services by DNS UPDATE, mode 0600")
+      description = {
+        "file of TSIG keys whose holders may register services by DNS UPDATE",
+        "'tsig-keygen' writes such a file. It must have mode 0600."
+      })
   private List<Path> updateKeyFiles = List.of();
 
   @Option(
       names = "--dns-update-lease",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "lease of an update that requests none (default: 2h; 0: no expiry)")
+      description = {
+        "how long a registration by DNS UPDATE lasts if it requests no lease (default: 2h)",
+        "With '0', it does not expire."
+      })
   private @Nullable Duration updateLease;
 
   @Option(
       names = "--dns-udp-answer-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description = "records in a UDP response without EDNS (default: 0, as many as fit)")
+      description = {
+        "maximum number of records in a UDP response without EDNS (default: 0)",
+        "With '0', the response has as many records as fit."
+      })
   private @Nullable Integer udpAnswerLimit;
 
   @Option(
       names = "--dns-a-record-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description =
-          "A or AAAA records in a response, 0 for all (default: 100, as many as BIND accepts)")
+      description = {
+        "maximum number of A or AAAA records in a response (default: 100)",
+        "'0' means no limit. The default is the largest number that BIND accepts."
+      })
   private @Nullable Integer aRecordLimit;
 
   @Option(
       names = "--dns-srv-record-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description = "SRV records in a response, and TXT records of a service (default: 100)")
+      description = {
+        "maximum number of SRV records in a response (default: 100)",
+        "It also limits the TXT records of a service. '0' means no limit."
+      })
   private @Nullable Integer srvRecordLimit;
 
   @Option(
       names = "--dns-ptr-record-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description = "PTR records in a response (default: 100)")
+      description = {
+        "maximum number of PTR records in a response (default: 100)",
+        "'0' means no limit."
+      })
   private @Nullable Integer ptrRecordLimit;
 
   @Option(
       names = "--dns-txt-record-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description = "TXT records of a node in a response (default: 100)")
+      description = {
+        "maximum number of TXT records of a node in a response (default: 100)",
+        "'0' means no limit."
+      })
   private @Nullable Integer txtRecordLimit;
 
   @Option(
       names = "--dns-txt-tags-and-meta",
-      description = "add tags and meta to a service's TXT records, which need no token")
+      description = {
+        "add the tags and metadata of a service to its TXT records",
+        "Every DNS client can then read them, without a token."
+      })
   private boolean txtTagsAndMeta;
 
   @Option(
       names = "--dns-near",
-      description = "prefer instances with a short round trip to the client")
+      description = {
+        "answer with the instances that are nearest to the client",
+        "These are the instances whose round-trip time is within 5 ms of the shortest."
+            + " The others are added while less than 70 percent of the near instances' weight is"
+            + " healthy. The agent recognizes a member by the source address or the client"
+            + " subnet (ECS) of its query. Other clients get all instances."
+      })
   private boolean near;
 
   @Option(
       names = "--dns-rate-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
-      description =
-          "UDP responses per second to a public network; more are truncated (default:"
-              + " 1000; 0: no limit)")
+      description = {
+        "maximum number of UDP responses per second to one public network (default: 1000)",
+        "The agent truncates further responses, so that real clients retry over TCP. '0'"
+            + " means no limit."
+      })
   private @Nullable Integer rateLimit;
 
   @Mixin final MdnsOptions mdns = new MdnsOptions();

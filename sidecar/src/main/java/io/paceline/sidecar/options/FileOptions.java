@@ -14,19 +14,27 @@ public final class FileOptions {
   @Option(
       names = ConfigFile.CONFIG,
       paramLabel = "FILE",
-      description = "YAML file with these options")
+      description = "YAML file with any of these options")
   @Nullable Path configFile;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "keeps registrations and known peers across restarts")
+      description = {
+        "directory for the state that survives a restart",
+        "The agent stores its registrations with their checks, the known peers and"
+            + " datacenters, and the gossip keys there. Without this option, nothing survives a"
+            + " restart. Only one agent at a time can use a directory."
+      })
   private @Nullable Path dataDirectory;
 
   @Option(
       names = "--service-dir",
       paramLabel = "DIR",
-      description = "service definitions; reloaded when they change")
+      description = {
+        "directory of files that define services",
+        "The agent reloads the files when they change."
+      })
   private @Nullable Path serviceDirectory;
 
   @Option(
@@ -38,7 +46,11 @@ public final class FileOptions {
   @Option(
       names = "--log-format",
       paramLabel = "text|json",
-      description = "format of log lines (default: ${DEFAULT-VALUE})")
+      description = {
+        "format of the log on standard error (default: ${DEFAULT-VALUE})",
+        "'json' writes one object per line, with the fields '@timestamp', '@level',"
+            + " '@module', '@message' and 'stacktrace'."
+      })
   private String logFormat = "text";
 
   public Optional<Path> dataDirectory() {
@@ -54,7 +66,7 @@ public final class FileOptions {
     Optional<Level> level = AgentLog.level(logLevel);
     if (level.isEmpty()) {
       throw new IllegalArgumentException(
-          "log level must be trace, debug, info, warn or error, not \"" + logLevel + '"');
+          "--log-level must be trace, debug, info, warn or error, not \"" + logLevel + '"');
     }
     LogFormat format =
         switch (logFormat) {
@@ -62,7 +74,7 @@ public final class FileOptions {
           case "json" -> LogFormat.JSON;
           default ->
               throw new IllegalArgumentException(
-                  "log format must be text or json, not \"" + logFormat + '"');
+                  "--log-format must be text or json, not \"" + logFormat + '"');
         };
     AgentLog.setStderr(level.get(), format);
   }

@@ -20,24 +20,36 @@ public final class HttpOptions {
   @Option(
       names = "--http",
       paramLabel = "ADDRESS[:PORT]",
-      description = "address of the API and the page (default: ${DEFAULT-VALUE})")
+      description = {
+        "address for the HTTP API and the web page (default: ${DEFAULT-VALUE})",
+        "Any address other than loopback requires --http-tokens or --http-anonymous."
+            + " On loopback, every client has all rights by default: it can register services"
+            + " and stop the agent."
+      })
   private String bind = DEFAULT_ADDRESS;
 
   @Option(
       names = "--http-cert",
       paramLabel = "FILE",
-      description = "certificate chain for HTTPS, PEM")
+      description = {
+        "certificate chain for HTTPS, in PEM format",
+        "The address of --http then speaks TLS 1.2 and 1.3 only. The agent reloads the"
+            + " file when it changes."
+      })
   private @Nullable Path certificateFile;
 
   @Option(
       names = "--http-key",
       paramLabel = "FILE",
-      description = "private key for HTTPS, PEM, mode 0600")
+      description = {"private key of --http-cert, in PEM format", "The file must have mode 0600."})
   private @Nullable Path keyFile;
 
   @Option(
       names = "--diagnostics",
-      description = "serve thread dumps, heap histograms and flight recordings at /debug/")
+      description = {
+        "serve thread dumps, heap histograms and flight recordings below '/debug/'",
+        "This is for images that lack the tools of the JDK."
+      })
   private boolean diagnostics;
 
   public InetSocketAddress bind() throws IOException {

@@ -18,20 +18,25 @@ final class KubernetesOptions {
   @Option(
       names = "--kubernetes-node",
       paramLabel = "NAME",
-      description = "register the annotated pods of this node")
+      description = "register the annotated pods that run on this Kubernetes node")
   private @Nullable String node;
 
   @Option(
       names = "--kubernetes-allow",
       paramLabel = "NAMESPACE:SERVICE",
       split = ",",
-      description = "names that pods may take; each side may end in * (default: *:*)")
+      description = {
+        "service names that the pods of a namespace may register (default: *:*)",
+        "Both the namespace and the service may end in '*'."
+      })
   private List<String> allowed = List.of();
 
   @Option(
       names = "--kubernetes-account",
       paramLabel = "DIR",
-      description = "token and ca.crt for the API server (default: the pod's)")
+      description =
+          "directory with the files 'token' and 'ca.crt' for the API server (default: the"
+              + " service account of the pod)")
   private @Nullable Path account;
 
   /** Absent without {@code --kubernetes-node}. */

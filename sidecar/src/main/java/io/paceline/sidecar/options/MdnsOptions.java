@@ -17,28 +17,38 @@ final class MdnsOptions {
       names = "--mdns",
       paramLabel = "ADDRESS",
       split = ",",
-      description = "address of each link for multicast DNS (default: none)")
+      description = {
+        "turn on multicast DNS for the local network that has this address of the host"
+            + " (default: off)",
+        "Give one address for each network. The agent announces the host as"
+            + " 'paceline-NODE.local'."
+      })
   private List<String> links = List.of();
 
   @Option(
       names = "--mdns-publish",
       paramLabel = "SERVICE",
       split = ",",
-      description = "local services to publish by multicast DNS")
+      description = "services of this agent to publish by multicast DNS")
   private List<String> publish = List.of();
 
   @Option(
       names = "--mdns-proxy",
       paramLabel = "SERVICE",
       split = ",",
-      description = "services to publish also for members on other links")
+      description =
+          "services to publish by multicast DNS, also with the instances of members on"
+              + " other networks")
   private List<String> proxy = List.of();
 
   @Option(
       names = "--mdns-browse",
       paramLabel = "_TYPE._tcp",
       split = ",",
-      description = "service types to import from multicast DNS")
+      description = {
+        "service types to import from multicast DNS into the catalog",
+        "The agent browses the first network of --mdns."
+      })
   private List<String> browse = List.of();
 
   /** Absent without {@code --mdns}. */

@@ -61,8 +61,7 @@ public final class OptionSources {
       return Optional.of(
           new Given(option, List.copyOf(option.originalStringValues()), Origin.FLAG));
     }
-    String name = "PACELINE_" + key(option).toUpperCase(Locale.ROOT).replace('-', '_');
-    String variable = environment.getOrDefault(name, "");
+    String variable = environment.getOrDefault(variable(option), "");
     return variable.isEmpty()
         ? Optional.ofNullable(file.get(key(option))).map(all -> new Given(option, all, Origin.FILE))
         : Optional.of(new Given(option, List.of(variable), Origin.ENVIRONMENT));
@@ -100,8 +99,13 @@ public final class OptionSources {
   }
 
   /** Its name in a file: the flag without dashes. */
-  private static String key(OptionSpec option) {
+  public static String key(OptionSpec option) {
     return option.longestName().substring(2);
+  }
+
+  /** Its name in the environment. */
+  public static String variable(OptionSpec option) {
+    return "PACELINE_" + key(option).toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   /** The options as a configuration file, each with its origin in a comment. */

@@ -27,20 +27,35 @@ public final class SecurityOptions {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "gossip keyring from 'paceline keygen'; required beyond loopback")
+      description = {
+        "key that encrypts gossip, from 'paceline keygen'; required unless --bind is loopback",
+        "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or"
+            + " 32 bytes, with the primary key first. A file with one bare key also works. It"
+            + " must have mode 0600. With --data-dir, a key rotation survives restarts until the"
+            + " keys in this file change."
+      })
   private @Nullable Path keyFile;
 
   @Option(
       names = "--http-tokens",
       paramLabel = "FILE",
-      description = "tokens of HTTP clients from 'paceline tokengen'; required beyond loopback")
+      description = {
+        "tokens of HTTP clients, from 'paceline tokengen'; required unless --http is loopback",
+        "Each line of the file has the name, the hash and the rights of one token. The"
+            + " agent reloads the file when it changes. To serve other hosts without tokens,"
+            + " give --http-anonymous instead."
+      })
   private @Nullable Path tokensFile;
 
   @Option(
       names = "--http-anonymous",
       paramLabel = "RIGHTS",
-      description =
-          "rights of a request without a token (default: operate, or none with --http-tokens)")
+      description = {
+        "rights of an HTTP request without a token (default: 'operate', or 'none' with"
+            + " --http-tokens)",
+        "Examples are 'read' and 'read,register:*'. Listing or changing the gossip keys"
+            + " always requires a token."
+      })
   private @Nullable String anonymous;
 
   @Option(
@@ -48,7 +63,10 @@ public final class SecurityOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description = "with a key: reject unencrypted gossip (default: ${DEFAULT-VALUE})")
+      description = {
+        "whether an agent with a key rejects unencrypted gossip (default: ${DEFAULT-VALUE})",
+        "Turn it off only while you encrypt a running cluster."
+      })
   private boolean verifyIncoming = true;
 
   @Option(
@@ -56,7 +74,11 @@ public final class SecurityOptions {
       paramLabel = "true|false",
       arity = "1",
       converter = TrueOrFalse.class,
-      description = "with a key: encrypt outgoing gossip (default: ${DEFAULT-VALUE})")
+      description = {
+        "whether an agent with a key encrypts the gossip that it sends (default:"
+            + " ${DEFAULT-VALUE})",
+        "Turn it off only while you encrypt a running cluster."
+      })
   private boolean verifyOutgoing = true;
 
   @Option(
@@ -64,7 +86,9 @@ public final class SecurityOptions {
       paramLabel = "CIDR",
       split = ",",
       converter = Block.class,
-      description = "accept gossip and members only from these addresses (default: all)")
+      description =
+          "accept gossip and members only from these IPv4 or IPv6 blocks (default: all"
+              + " addresses)")
   private List<Cidr> allow = List.of();
 
   @Option(
@@ -72,12 +96,16 @@ public final class SecurityOptions {
       paramLabel = "CIDR",
       split = ",",
       converter = Block.class,
-      description = "addresses that health checks may connect to (default: this host only)")
+      description = "address blocks that health checks may connect to (default: this host only)")
   private List<Cidr> checkAllow = List.of();
 
   @Option(
       names = "--allow-unencrypted",
-      description = "allow unencrypted gossip on non-loopback addresses")
+      description = {
+        "allow unencrypted gossip on addresses other than loopback",
+        "Gossip counts as unencrypted without --key-file, and while --verify-incoming or"
+            + " --verify-outgoing is off."
+      })
   private boolean allowUnencrypted;
 
   private final FollowedSecrets secrets;

@@ -26,67 +26,96 @@ final class WanOptions {
       names = "--join-wan",
       paramLabel = "HOST[:PORT]",
       split = ",",
-      description = "WAN ports of members of other datacenters (default port: 8302)")
+      description = {
+        "WAN addresses of members in other datacenters",
+        "The default port is 8302. The addresses apply to the whole local datacenter."
+      })
   private List<String> join = List.of();
 
   @Option(
       names = "--wan-unlink",
       paramLabel = "DATACENTER",
       split = ",",
-      description = "datacenters that this one refuses and forgets")
+      description = {
+        "datacenters to unlink",
+        "This datacenter rejects their links and forgets their services."
+      })
   private List<String> unlink = List.of();
 
   @Option(
       names = "--export",
       paramLabel = "SERVICE",
       split = ",",
-      description =
-          "services that this datacenter shares: web, web*, * or tag:public; web@berlin for that datacenter only")
+      description = {
+        "services that other datacenters may import",
+        "Give a name such as 'web', a prefix such as 'web*', '*' for all, or 'tag:public'"
+            + " for the instances with that tag. 'web@berlin' exports a service to one"
+            + " datacenter only."
+      })
   private List<String> exports = List.of();
 
   @Option(
       names = "--import",
       paramLabel = "SERVICE",
       split = ",",
-      description = "services to import before their first query, * for all")
+      description = {
+        "services to import at the start, before a client asks for them",
+        "'*' means all. The agent imports any other service at its first query."
+      })
   private List<String> imports = List.of();
 
   @Option(
       names = "--wan-bind",
       paramLabel = "ADDRESS[:PORT]",
-      description = "WAN address, TCP (default: that of --bind, port 8302)")
+      description =
+          "address for links between datacenters, over TCP (default: the address of --bind,"
+              + " port 8302)")
   private @Nullable String bind;
 
   @Option(
       names = "--wan-advertise",
       paramLabel = "HOST[:PORT]",
-      description = "address that other datacenters connect to (default: that of --wan-bind)")
+      description = {
+        "WAN address that other datacenters connect to (default: the address of --wan-bind)",
+        "Set it if the agent is behind NAT."
+      })
   private @Nullable String advertise;
 
   @Option(
       names = "--wan-ca-file",
       paramLabel = "FILE",
-      description = "CA of all gateways, PEM, as from 'paceline tls'")
+      description = {
+        "CA certificate of all gateways, from 'paceline tls'",
+        "Gateways authenticate each other by mutual TLS. The three PEM files are required"
+            + " unless the WAN address is loopback. The agent reloads them when they change."
+      })
   private @Nullable Path caFile;
 
   @Option(
       names = "--wan-cert-file",
       paramLabel = "FILE",
-      description = "certificate of this member, PEM")
+      description = "certificate of this agent as a gateway")
   private @Nullable Path certificateFile;
 
   @Option(
       names = "--wan-key-file",
       paramLabel = "FILE",
-      description = "key of that certificate, PEM, mode 0600")
+      description = {"private key of --wan-cert-file", "The file must have mode 0600."})
   private @Nullable Path keyFile;
 
   @Option(
       names = "--wan-verify-names",
-      description = "require the name gateway.DATACENTER.paceline in certificates")
+      description =
+          "accept a gateway only if its certificate has the DNS name"
+              + " 'gateway.DATACENTER.paceline'")
   private boolean verifyNames;
 
-  @Option(names = "--wan-join-only", description = "connect only to the addresses of --join-wan")
+  @Option(
+      names = "--wan-join-only",
+      description = {
+        "connect only to the addresses of --join-wan, and not to other gateways",
+        "Use it if all links go through one central datacenter, or through proxies."
+      })
   private boolean joinOnly;
 
   @Option(
@@ -94,8 +123,8 @@ final class WanOptions {
       paramLabel = "TIME",
       converter = Time.class,
       description =
-          "how long an unreachable datacenter's instances are kept (default: the"
-              + " gateway's, 15m)")
+          "how long the agent keeps the instances of an unreachable datacenter (default:"
+              + " the setting of the gateway, or 15m)")
   private @Nullable Duration staleTime;
 
   @Option(
@@ -103,7 +132,8 @@ final class WanOptions {
       paramLabel = "DATACENTER",
       split = ",",
       description =
-          "the only datacenters to fail over to, in order (default: the gateway's, else all by round trip)")
+          "the only datacenters to fail over to, in this order (default: the setting of the"
+              + " gateway, or all datacenters, the nearest first)")
   private List<String> failoverOrder = List.of();
 
   private Optional<PemTls> tls = Optional.empty();

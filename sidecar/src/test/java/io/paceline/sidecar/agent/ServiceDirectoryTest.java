@@ -78,7 +78,7 @@ class ServiceDirectoryTest {
         "{service: {name: web}                       | :1:",
         "{service: {name: web, name: api}}           | :1:23: duplicate key \"name\"",
         "{zork: 1}                                   | :1:2: unknown key \"zork\"",
-        "[]                                          | must have \"service\" or \"services\"",
+        "[]                                          | must have the key \"service\" or \"services\"",
         "{services: {name: web}}                     | takes a list",
         "{services: [{name: web}, {name: web}]}      | service id \"web\" is defined twice",
         "{service: {name: w, check: {args: [sh]}}}   | script"

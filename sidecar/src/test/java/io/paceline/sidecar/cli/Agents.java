@@ -44,13 +44,15 @@ public final class Agents {
     return options;
   }
 
+  /** Every option but the one for help. */
+  public static List<OptionSpec> allOptions() {
+    return new CommandLine(new Parsed())
+        .getCommandSpec().options().stream().filter(option -> !option.usageHelp()).toList();
+  }
+
   /** The flag of every option. */
   public static List<String> allFlags() {
-    return new CommandLine(new Parsed())
-        .getCommandSpec().options().stream()
-            .filter(option -> !option.usageHelp())
-            .map(OptionSpec::longestName)
-            .toList();
+    return allOptions().stream().map(OptionSpec::longestName).toList();
   }
 
   /** What {@code validate} prints as the one line of an error with this exit status. */

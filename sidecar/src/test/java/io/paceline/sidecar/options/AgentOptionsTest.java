@@ -10,14 +10,46 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.OptionSpec;
 
 class AgentOptionsTest {
+
+  /** Such a default is a library's, so the description repeats it as text. */
+  @Test
+  void a_described_default_changes_nothing_when_it_is_given() throws IOException {
+    Pattern number = Pattern.compile("\\(default: (\\d+[smh]?)\\)");
+    // The first two need further arguments; the library stores the last only if it is set.
+    Set<String> skipped = Set.of("--dns-service-ttl", "--dns-update-lease", "--reconnect-timeout");
+    List<String> given = new ArrayList<>();
+    for (OptionSpec option : Agents.allOptions()) {
+      Matcher stated = number.matcher(String.join(" ", option.description()));
+      if (stated.find() && !skipped.contains(option.longestName())) {
+        given.add(option.longestName() + " " + stated.group(1));
+      }
+    }
+    assertThat(given).contains("--consul-max-stale 30s", "--dns-rate-limit 1000");
+    assertThat(settings(String.join(" ", given))).isEqualTo(settings(""));
+  }
+
+  private static List<Object> settings(String flags) throws IOException {
+    AgentOptions options = Agents.options("--node a --consul c " + flags);
+    return List.of(
+        options.gossip().tuning(),
+        options.cluster.restartGrace(),
+        options.dns.config(Optional.empty()),
+        options.agentless().orElseThrow().reads());
+  }
 
   @Test
   void defaults_are_loopback_and_the_known_ports() throws IOException {
@@ -141,14 +173,14 @@ class AgentOptionsTest {
           --tag =x                    | --tag must be KEY=VALUE
           --tag a=1 --tag a=2         | given twice
           --tag dc=other              | contradicts the datacenter
-          --profile zork              | profile must be lan, wan or local
+          --profile zork              | --profile must be lan, wan or local
           --dc a.b                    | datacenter
           --allow 10.0.0.1/8          | --allow 10.0.0.1/8 must not have bits set
           --allow zork                | --allow "zork" must be a block
           --verify-incoming maybe     | --verify-incoming must be true or false
           --verify-outgoing 1         | --verify-outgoing must be true or false
-          --log-level loud            | log level must be trace, debug
-          --log-format xml            | log format must be text or json
+          --log-level loud            | --log-level must be trace, debug
+          --log-format xml            | --log-format must be text or json
           --http-cert c               | must be given together
           --zork 1                    | unknown option "--zork"
           zork                        | unknown argument "zork"

@@ -107,10 +107,10 @@ class OptionSourcesTest {
           node: a\\nnode: b      | :2:1: duplicate key "node"
           node: [a, b]          | :1:7: "node" takes one value
           join: {a: b}          | :1:7: "join" takes a value, or a list
-          join: [[a]]           | :1:8: expected a scalar value
+          join: [[a]]           | :1:8: expected a single value, not a list or a mapping
           config: other         | :1:1: unknown key "config"
           help: true            | :1:1: unknown key "help"
-          - node                | :1:1: must be a mapping of options
+          - node                | :1:1: the file must be a mapping of options
           'node: "a'            | :1:
           allow-unencrypted: 3  | allow-unencrypted must be true or false
           """)

@@ -1,0 +1,226 @@
+package io.paceline.sidecar.cli;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.sidecar.options.OptionSources;
+import io.paceline.testing.GeneratedPage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Generates the reference of commands, options and exit codes from picocli's model. */
+class CommandLineReferenceTest {
+  private static final Path REFERENCE = Path.of("../docs/reference");
+  private static final Pattern DEFAULT = Pattern.compile(" \\(default: (.*)\\)$");
+
+  /**
+   * Text in single quotes, a flag, an environment variable, a seed's form, or picocli's shell line.
+   */
+  private static final Pattern LITERAL =
+      Pattern.compile(
+          "(?<!\\w)'(.+?)'(?!\\w)"
+              + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns|source <\\(.*\\))");
+
+  private static final String CONNECTION = "--http-addr";
+
+  private final List<CommandSpec> commands =
+      PacelineCommand.commandLine().getSubcommands().values().stream()
+          .map(CommandLine::getCommandSpec)
+          .toList();
+
+  @Test
+  void the_page_of_commands_is_current() throws IOException {
+    Path page = REFERENCE.resolve("command-line.md");
+    GeneratedPage.assertCurrent(
+        page, "overview", table("Command | Purpose", commands.stream().map(this::overviewRow)));
+    GeneratedPage.assertCurrent(page, "connection", arguments(connectionOptions().stream()));
+    GeneratedPage.assertCurrent(
+        page, "commands", commands.stream().map(this::section).collect(joining("\n\n")));
+  }
+
+  @Test
+  void the_page_of_agent_options_is_current() throws IOException {
+    List<OptionSpec> listed = new ArrayList<>();
+    for (Map.Entry<String, CommandSpec> section : agentSections().entrySet()) {
+      List<OptionSpec> options = section.getValue().options();
+      listed.addAll(options);
+      GeneratedPage.assertCurrent(
+          REFERENCE.resolve("agent-options.md"),
+          section.getKey(),
+          table(
+              "Flag, variable, key | Default | Description", options.stream().map(this::agentRow)));
+    }
+    assertThat(listed.stream().map(OptionSpec::longestName))
+        .containsExactlyInAnyOrderElementsOf(Agents.allFlags());
+  }
+
+  @Test
+  void the_table_of_exit_codes_is_current() throws IOException {
+    Stream<String> rows =
+        Arrays.stream(ExitCode.values()).map(code -> code.status() + " | " + cell(code.meaning()));
+    GeneratedPage.assertCurrent(
+        REFERENCE.resolve("configuration.md"), "exit codes", table("Code | Meaning", rows));
+  }
+
+  @Test
+  void every_example_is_a_valid_command_line() {
+    List<String> examples =
+        commands.stream().flatMap(command -> examples(command).stream()).toList();
+    assertThat(examples)
+        .isNotEmpty()
+        .allSatisfy(
+            line -> PacelineCommand.commandLine().parseArgs(line.split(" ", 2)[1].split(" ")));
+  }
+
+  private String overviewRow(CommandSpec command) {
+    return "[`%s`](#paceline-%1$s) | %s"
+        .formatted(command.name(), cell(description(command).get(0)));
+  }
+
+  private String section(CommandSpec command) {
+    List<String> parts = new ArrayList<>();
+    parts.add("### paceline " + command.name());
+    parts.add(markdown(String.join(" ", description(command))));
+    if (command.findOption("--bind") != null) {
+      parts.add("```text\npaceline " + command.name() + " [OPTIONS]\n```");
+      parts.add("See [Agent options](agent-options.md).");
+      return String.join("\n\n", parts);
+    }
+    parts.add("```text\n" + synopsis(command) + "\n```");
+    if (!ownArguments(command).isEmpty()) {
+      parts.add(arguments(ownArguments(command).stream()));
+    }
+    if (callsAgent(command)) {
+      parts.add("It takes the [options for calling an agent](#options-for-calling-an-agent).");
+    }
+    if (!examples(command).isEmpty()) {
+      parts.add("Example:\n\n```sh\n" + String.join("\n", examples(command)) + "\n```");
+    }
+    return String.join("\n\n", parts);
+  }
+
+  private String synopsis(CommandSpec command) {
+    StringBuilder text = new StringBuilder("paceline " + command.name());
+    for (ArgSpec argument : ownArguments(command)) {
+      boolean required = argument.isOption() ? argument.required() : argument.arity().min() > 0;
+      String form = required ? form(argument) : "[" + form(argument) + "]";
+      text.append(' ').append(form).append(argument.isMultiValue() ? "..." : "");
+    }
+    return text.toString();
+  }
+
+  /** Options first. Omits those that the page lists once for all commands. */
+  private List<ArgSpec> ownArguments(CommandSpec command) {
+    List<String> shared =
+        callsAgent(command)
+            ? connectionOptions().stream().map(OptionSpec::longestName).toList()
+            : List.of();
+    Stream<OptionSpec> options =
+        command.options().stream()
+            .filter(option -> !option.usageHelp() && !option.versionHelp())
+            .filter(option -> !shared.contains(option.longestName()));
+    return Stream.<ArgSpec>concat(options, command.positionalParameters().stream()).toList();
+  }
+
+  private String arguments(Stream<? extends ArgSpec> arguments) {
+    return table(
+        "Argument | Default | Description",
+        arguments.map(argument -> code(form(argument)) + " | " + defaultAndText(argument, "")));
+  }
+
+  private String agentRow(OptionSpec option) {
+    String names = code(form(option)) + "<br>" + code(OptionSources.variable(option));
+    if (!option.longestName().equals("--config")) {
+      names += "<br>" + code(OptionSources.key(option) + ":");
+    }
+    String several =
+        option.splitRegex().isEmpty()
+            ? " Repeat the option for several values."
+            : " Repeat the option for several values, or separate them with commas.";
+    return names + " | " + defaultAndText(option, option.isMultiValue() ? several : "");
+  }
+
+  /** Two cells. The summary of an argument becomes a sentence, and loses its default. */
+  private static String defaultAndText(ArgSpec argument, String suffix) {
+    String[] description = argument.description();
+    Matcher stated = DEFAULT.matcher(description[0]);
+    String value = stated.find() ? stated.group(1) : isSwitch(argument) ? "off" : "";
+    String summary = stated.replaceFirst("").replaceFirst("\\.?$", ".");
+    description[0] = Character.toUpperCase(summary.charAt(0)) + summary.substring(1);
+    boolean literal = value.matches("(?!off$|none$|all$)\\S+");
+    return (literal ? code(value) : cell(value))
+        + " | "
+        + cell(String.join(" ", description) + suffix);
+  }
+
+  private static String form(ArgSpec argument) {
+    if (argument instanceof OptionSpec option) {
+      return option.longestName() + (isSwitch(option) ? "" : " " + option.paramLabel());
+    }
+    return argument.paramLabel();
+  }
+
+  private static boolean isSwitch(ArgSpec argument) {
+    return argument.arity().max() == 0;
+  }
+
+  private static boolean callsAgent(CommandSpec command) {
+    return command.findOption(CONNECTION) != null;
+  }
+
+  private static List<OptionSpec> connectionOptions() {
+    return CommandSpec.forAnnotatedObject(new AgentConnection()).options();
+  }
+
+  private static Map<String, CommandSpec> agentSections() {
+    CommandSpec agent = CommandSpec.forAnnotatedObject(new AgentCommand());
+    return requireNonNull(agent.mixins().get("options")).mixins();
+  }
+
+  /** The first line is what the list of commands shows. */
+  private static List<String> description(CommandSpec command) {
+    return Stream.of(command.usageMessage().header(), command.usageMessage().description())
+        .flatMap(Arrays::stream)
+        .map(line -> line.replace("%n", " ").strip())
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
+  private static List<String> examples(CommandSpec command) {
+    return command.usageMessage().footerHeading().equals(PacelineCommand.EXAMPLE)
+        ? List.of(command.usageMessage().footer())
+        : List.of();
+  }
+
+  private static String table(String heading, Stream<String> rows) {
+    String rule = heading.replaceAll("[^|]+", "---");
+    return "| %s |\n|%s|\n".formatted(heading, rule)
+        + rows.map(row -> "| " + row + " |").collect(joining("\n"));
+  }
+
+  /** Renderers disagree about a bar inside code in a table, so it stands between two spans. */
+  private static String code(String text) {
+    return "`" + text.replace("|", "` \\| `") + "`";
+  }
+
+  private static String cell(String help) {
+    return GeneratedPage.cell(markdown(help));
+  }
+
+  private static String markdown(String help) {
+    return LITERAL.matcher(help).replaceAll(found -> found.group(1) != null ? "`$1`" : "`$2`");
+  }
+}
