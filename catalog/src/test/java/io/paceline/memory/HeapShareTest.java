@@ -17,7 +17,7 @@ class HeapShareTest {
 
   @Test
   void the_documentation_lists_every_share() throws IOException {
-    String page = Files.readString(Path.of("../docs/explanation/security.md"));
+    String page = Files.readString(Path.of("../docs/reference/limits.md"));
     for (HeapShare share : HeapShare.values()) {
       assertThat(page).contains("| `" + share + "` | " + share.percent() + " % |");
     }

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Interop;
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,8 +21,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +73,8 @@ class DocumentedClientsInteropTest {
                   cluster: web
         %s
         """
-            .formatted(socket(), example("Envoy").replace(" 8080}", " " + port + "}").indent(2));
+            .formatted(
+                socket(), example("Envoy", "yaml").replace(" 8080}", " " + port + "}").indent(2));
     launch(
         RealProgram.ENVOY, "--disable-hot-restart", "--concurrency", "1", "--config-yaml", config);
 
@@ -98,7 +98,7 @@ class DocumentedClientsInteropTest {
         }
         error_log stderr;
         """
-            .formatted(socket(), example("nginx"));
+            .formatted(socket(), example("nginx", "nginx"));
     Path file = Files.writeString(folder.resolve("nginx.conf"), config);
     launch(RealProgram.NGINX, "-e", "stderr", "-p", folder.toString(), "-c", file.toString());
 
@@ -124,7 +124,8 @@ class DocumentedClientsInteropTest {
             seen.add(channel.unary_unary("/Web/Address")(b"").decode())
         print("called", *sorted(seen))
         """
-            .formatted(FIRST, SECOND, example("gRPC").replace("8080\"", "\" + str(port)"));
+            .formatted(
+                FIRST, SECOND, example("gRPC", "python").replace("8080\"", "\" + str(port)"));
 
     assertThat(python(script)).contains("called " + FIRST + " " + SECOND);
   }
@@ -141,7 +142,7 @@ class DocumentedClientsInteropTest {
         dns.resolver.override_system_resolver()
         """
             .formatted(dnsPort);
-    String script = resolver + example("MongoDB") + "client.server_info()";
+    String script = resolver + example("MongoDB", "python") + "client.server_info()";
     try (var first = new ServerSocket(0, 0, InetAddress.getByName(FIRST));
         var second = new ServerSocket(0, 0, InetAddress.getByName(SECOND))) {
       catalog.instance(web(FIRST, first.getLocalPort()).service("orders-db").address(""));
@@ -179,13 +180,10 @@ class DocumentedClientsInteropTest {
                     .containsOnly(addresses));
   }
 
-  /** The first code block below a heading. */
-  private String example(String heading) throws IOException {
-    Matcher block =
-        Pattern.compile("(?s)## " + heading + "\n.*?```\\w*\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/how-to/configure-dns-clients.md")));
-    assertThat(block.find()).as(heading).isTrue();
-    return block.group(1).replace("8600", Integer.toString(dnsPort));
+  private String example(String heading, String language) {
+    return MarkdownPage.read("docs/how-to/configure-dns-clients.md")
+        .block(heading, language)
+        .replace("8600", Integer.toString(dnsPort));
   }
 
   private static ServiceInstance.Builder web(String address, int port) {

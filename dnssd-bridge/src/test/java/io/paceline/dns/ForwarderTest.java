@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.testing.Interop;
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
@@ -25,11 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Paceline behind the forwarders that hosts have, set up as {@code docs/reference/dns.md} says. One
- * service has 500 instances.
+ * Paceline behind the forwarders that hosts have, configured with the examples of
+ * docs/how-to/forward-dns.md. One service has 500 instances.
  */
 @Interop
 class ForwarderTest {
+  private static final MarkdownPage GUIDE = MarkdownPage.read("docs/how-to/forward-dns.md");
   private static final List<String> WEB =
       List.of(
           "1 1 8081 n1.node.dc1.consul.",
@@ -70,6 +72,10 @@ class ForwarderTest {
     server.close();
   }
 
+  private String example(String heading) {
+    return GUIDE.block(heading, "text").replace("8600", String.valueOf(server.address().getPort()));
+  }
+
   private void start(Path program, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(List.of(arguments));
@@ -104,38 +110,42 @@ class ForwarderTest {
 
   @Test
   void dnsmasq_forwards_the_domain() throws Exception {
+    Path config = Files.writeString(folder.resolve("dnsmasq.conf"), example("dnsmasq"));
     start(
         RealProgram.DNSMASQ.path(),
         "--no-daemon",
-        "--conf-file=/dev/null",
+        "--conf-file=" + config,
         "--user=" + System.getProperty("user.name"),
         "--pid-file=" + folder.resolve("pid"),
         "--no-resolv",
         "--no-hosts",
         "--listen-address=127.0.0.1",
         "--bind-interfaces",
-        "--port=" + port,
-        "--server=/consul/127.0.0.1#" + server.address().getPort());
+        "--port=" + port);
     assertForwards();
   }
 
   @Test
   void unbound_resolves_the_domain_as_a_stub_zone() throws Exception {
-    startUnbound("stub-addr: 127.0.0.1@" + server.address().getPort());
+    startUnbound(example("unbound"));
     assertForwards();
   }
 
   @Test
   void unbound_resolves_the_domain_over_tls_and_reuses_its_connection() throws Exception {
     int tlsPort = server.tlsAddress().orElseThrow().getPort();
-    startUnbound("stub-addr: 127.0.0.1@" + tlsPort + "#dns.example", "stub-tls-upstream: yes");
+    startUnbound(
+        example("unbound with TLS")
+                .replace("10.0.0.1@853", "127.0.0.1@" + tlsPort)
+                .replace("/etc/unbound/ca.pem", ca.file().toString())
+            + "server:\n  do-not-query-localhost: no\n");
     assertForwards();
     DnsStatistics counted = server.statistics();
     assertThat(counted.udpQueries()).isZero();
     assertThat(counted.tlsHandshakes()).isBetween(1L, counted.tcpQueries() / 2);
   }
 
-  private void startUnbound(String... stub) throws IOException {
+  private void startUnbound(String example) throws IOException {
     Path config = folder.resolve("unbound.conf");
     Files.writeString(
         config,
@@ -148,14 +158,9 @@ class ForwarderTest {
           pidfile: ""
           directory: "%s"
           use-syslog: no
-          do-not-query-localhost: no
-          domain-insecure: "consul."
-          tls-cert-bundle: "%s"
-        stub-zone:
-          name: "consul."
-          %s
+        %s
         """
-            .formatted(port, port, folder, ca.file(), String.join("\n  ", stub)));
+            .formatted(port, port, folder, example));
     start(RealProgram.UNBOUND.path(), "-d", "-c", config.toString());
   }
 
@@ -163,19 +168,14 @@ class ForwarderTest {
   void coredns_forwards_the_domain() throws Exception {
     Path config = folder.resolve("Corefile");
     Files.writeString(
-        config,
-        """
-        consul.:%d {
-          bind 127.0.0.1
-          forward . 127.0.0.1:%d
-        }
-        """
-            .formatted(port, server.address().getPort()));
+        config, example("CoreDNS").replace(":53 {", ":" + port + " {\n  bind 127.0.0.1"));
     start(RealProgram.COREDNS.path(), "-conf", config.toString());
     assertForwards();
   }
 
-  private void startBind(String zone) throws IOException {
+  private void startBind(String domain) throws IOException {
+    String zone = example("BIND").replace("consul", domain);
+    String option = GUIDE.blocks("BIND", "text").get(1);
     Path config = folder.resolve("named.conf");
     Files.writeString(
         config,
@@ -187,15 +187,12 @@ class ForwarderTest {
           listen-on port %d { 127.0.0.1; };
           listen-on-v6 { none; };
           dnssec-validation no;
+          %s
         };
         controls {};
-        zone "%s" {
-          type forward;
-          forward only;
-          forwarders { 127.0.0.1 port %d; };
-        };
+        %s
         """
-            .formatted(folder, folder, folder, port, zone, server.address().getPort()));
+            .formatted(folder, folder, folder, port, option, zone));
     start(RealProgram.NAMED.path(), "-g", "-n", "1", "-c", config.toString());
   }
 

@@ -6,6 +6,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.SystemdResolved;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * systemd-resolved in its strict mode of DNS over TLS, set up as {@code docs/reference/dns.md}
- * says.
+ * systemd-resolved in its strict mode of DNS over TLS, configured with the example of
+ * docs/how-to/forward-dns.md.
  */
 @Interop
 class ResolvedTlsInteropTest {
@@ -39,7 +40,8 @@ class ResolvedTlsInteropTest {
       SystemdResolved resolved =
           SystemdResolved.start(
               client,
-              "DNS=10.0.0.1#dns.example\nDNSOverTLS=yes\nDomains=~consul\nDNSSEC=no",
+              MarkdownPage.read("docs/how-to/forward-dns.md")
+                  .block("systemd-resolved with TLS", "ini"),
               "SSL_CERT_FILE=" + client.write("ca.pem", Files.readString(ca.file())));
 
       assertThat(resolved.resolvectl("query", "web.service.consul"))

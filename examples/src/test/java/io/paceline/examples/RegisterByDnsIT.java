@@ -3,9 +3,9 @@ package io.paceline.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Interop;
+import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +37,8 @@ class RegisterByDnsIT {
     try (Shell shell = new Shell(directory, Map.of())) {
       String transcript = shell.run("examples/register-by-dns");
 
-      assertThat(Files.readString(Shell.ROOT.resolve("docs/how-to/register-by-dns-update.md")))
-          .contains("```console\n" + transcript + "```");
+      MarkdownPage guide = MarkdownPage.read("docs/how-to/register-by-dns-update.md");
+      assertThat(transcript).isEqualTo(guide.block("A complete example", "console"));
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.WireDocument;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
@@ -180,7 +181,7 @@ class CatalogCodecTest {
     log.put("w1", RecordCodec.encode(web), web);
     Bytes broadcast = CatalogCodec.encode(new Blocks(List.of(log.block(1, 3)), true));
     assertThat(HexFormat.of().formatHex(broadcast.toByteArray()))
-        .isEqualTo(WireDocument.example("broadcast"));
+        .isEqualTo(WireDocument.example("Example"));
     assertThat(withRecords(broadcast)).isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
   }
 

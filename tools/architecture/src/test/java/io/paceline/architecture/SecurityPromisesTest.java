@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares docs/explanation/security.md with security-promises.txt, and that table with the test
- * sources. A program cannot tell a promise from advice, so every sentence and table row of the page
- * needs a row. Whether a test proves its promise is for a reviewer to judge.
+ * Compares the threat model and the limits with security-promises.txt, and that table with the test
+ * sources. A program cannot tell a promise from advice, so every sentence and table row of these
+ * pages needs a row. Whether a test proves its promise is for a reviewer to judge.
  */
 class SecurityPromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final List<String> PAGES =
+      List.of("docs/explanation/security.md", "docs/reference/limits.md");
   private static final Path TABLE = Path.of("src/test/resources/security-promises.txt");
   private static final Set<String> NO_PROMISE = Set.of("advice", "explanation", "limitation");
 
@@ -64,9 +66,14 @@ class SecurityPromisesTest {
 
   /** The sentences and table rows, without headings, code blocks, links and emphasis. */
   private static Stream<String> statements() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String page : PAGES) {
+      lines.addAll(Files.readAllLines(ROOT.resolve(page)));
+    }
     String text =
-        String.join("\n", Files.readAllLines(ROOT.resolve("docs/explanation/security.md")))
-            .replaceAll("(?m)^(#| {4}|\\|.*\\n\\|---).*", "")
+        String.join("\n", lines)
+            .replaceAll("(?ms)^```.*?^```$", "")
+            .replaceAll("(?m)^(#|\\|.*\\n\\|---).*", "")
             .replaceAll("\\[([^\\]]*)\\]\\([^)]*\\)", "$1")
             .replace("**", "");
     return Stream.of(text.split("\\n\\n|\\n- |\\n(?=\\|)", -1))

@@ -14,6 +14,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.gossip.WireDocument;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.GatewayFixture.Peer;
@@ -384,7 +385,7 @@ final class WanEngineTest {
   void a_subscription_has_the_documented_bytes() {
     assertThat(
             HexFormat.of().formatHex(WanCodec.encode(new Subscribe(WEB, 7, true, 0)).toByteArray()))
-        .isEqualTo("05a477657374a3776562a46561737407c300");
+        .isEqualTo(WireDocument.example("Example of a subscription"));
   }
 
   private void sendEndlessUpdate() {
