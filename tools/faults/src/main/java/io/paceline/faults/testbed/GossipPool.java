@@ -57,8 +57,8 @@ public final class GossipPool {
   }
 
   /**
-   * Replaces the key as docs/how-to/run-in-production.md describes. The key file keeps the first
-   * key, so a member that restarts depends on its data directory.
+   * Replaces the key as docs/how-to/rotate-keys.md describes. The key file keeps the first key, so
+   * a member that restarts depends on its data directory.
    */
   public void rotateKey() throws IOException {
     String old = key;

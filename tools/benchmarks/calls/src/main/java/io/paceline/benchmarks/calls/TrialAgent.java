@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A Paceline agent, set up for a restart without a gap as docs/how-to/run-in-production.md says.
- */
+/** A Paceline agent, set up for a restart without a gap as docs/how-to/upgrade.md says. */
 record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHttp http) {
   /** Starts one that joins through these members, and does not wait for it. */
   static TrialAgent start(ProcessGroup group, Path jar, List<TrialAgent> seeds) throws IOException {

@@ -1,0 +1,358 @@
+# promtool test rules alerts-test.yaml
+#
+# Each test has series that must not fire the alert, beside those that must.
+rule_files: [alerts.yaml]
+tests:
+  - name: an agent is down, not a restarted one or another program
+    interval: 1m
+    input_series:
+      - {series: 'up{job="paceline", instance="a:8500"}', values: 0x10}
+      - {series: 'up{job="paceline", instance="b:8500"}', values: 1 0 0 1x7}
+      - {series: 'up{job="web", instance="c:80"}', values: 0x10}
+    alert_rule_test:
+      - {alertname: PacelineAgentDown, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineAgentDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: paceline, instance: "a:8500"}
+            exp_annotations:
+              summary: Prometheus cannot scrape the agent at a:8500.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
+
+  - name: a certificate enters its last 14 days (1,209,600 s)
+    interval: 1m
+    input_series:
+      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="wan", certificate="own"}', values: 1209750x5}
+      - {series: 'paceline_tls_expiry_timestamp_seconds{node="a", use="wan", certificate="ca"}', values: 31536000x5}
+    alert_rule_test:
+      - {alertname: PacelineCertificateExpiring, eval_time: 2m, exp_alerts: []}
+      - alertname: PacelineCertificateExpiring
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, use: wan, certificate: own}
+            exp_annotations:
+              summary: The own certificate of a for wan is valid for less than 14 more days.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
+
+  - name: each limit counts for 15 minutes, and traffic does not
+    interval: 1m
+    input_series:
+      - {series: 'paceline_catalog_total{node="a", event="refused"}', values: 0 0 1x20}
+      - {series: 'paceline_catalog_total{node="b", event="reservations_refused"}', values: 0 0 1x20}
+      - {series: 'paceline_gossip_swim_total{node="c", event="members_refused"}', values: 0 0 1x20}
+      - {series: 'paceline_wan_limits_reached_total{node="d"}', values: 0 0 1x20}
+      - {series: 'paceline_mdns_imports_dropped_total{node="e"}', values: 0 0 1x20}
+      - {series: 'paceline_kubernetes_pods_ignored_total{node="f"}', values: 0 0 1x20}
+      - {series: 'paceline_catalog_total{node="g", event="digests_sent"}', values: 0+9x20}
+    alert_rule_test:
+      - {alertname: PacelineLimitReached, eval_time: 1m, exp_alerts: []}
+      - alertname: PacelineLimitReached
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          - exp_labels: {severity: warning, node: b}
+            exp_annotations:
+              summary: b has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          - exp_labels: {severity: warning, node: c}
+            exp_annotations:
+              summary: c has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          - exp_labels: {severity: warning, node: d}
+            exp_annotations:
+              summary: d has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          - exp_labels: {severity: warning, node: e}
+            exp_annotations:
+              summary: e has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+          - exp_labels: {severity: warning, node: f}
+            exp_annotations:
+              summary: f has rejected members or instances because of a limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+      - {alertname: PacelineLimitReached, eval_time: 18m, exp_alerts: []}
+
+  - name: the first bug counts, and the fault of a peer does not
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_faults_total{node="a", kind="bug: packet handler"}', values: _ _ 1}
+      - {series: 'paceline_http_faults_total{node="b", kind="bug: request handler"}', values: _ _ 1}
+      - {series: 'paceline_dns_bugs_total{node="c"}', values: 0 0 1}
+      - {series: 'paceline_gossip_faults_total{node="d", kind="malformed packet: TOO_LARGE"}', values: 1 2 3}
+    alert_rule_test:
+      - {alertname: PacelineInternalError, eval_time: 1m, exp_alerts: []}
+      - alertname: PacelineInternalError
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: info, node: a}
+            exp_annotations:
+              summary: a has hit a bug in Paceline since it started.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+          - exp_labels: {severity: info, node: b}
+            exp_annotations:
+              summary: b has hit a bug in Paceline since it started.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+          - exp_labels: {severity: info, node: c}
+            exp_annotations:
+              summary: c has hit a bug in Paceline since it started.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+
+  - name: a failed member is one alert for its cluster, and one that left is none
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_members{node="a", job="east", status="failed"}', values: 1x12 0}
+      - {series: 'paceline_gossip_members{node="b", job="east", status="failed"}', values: 1x12 0}
+      - {series: 'paceline_gossip_members{node="c", job="west", status="failed"}', values: 0x13}
+      - {series: 'paceline_gossip_members{node="c", job="west", status="left"}', values: 2x13}
+    alert_rule_test:
+      - {alertname: PacelineMembersFailed, eval_time: 9m, exp_alerts: []}
+      - alertname: PacelineMembersFailed
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: east}
+            exp_annotations:
+              summary: "Failed members in east: 1."
+              runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
+      - {alertname: PacelineMembersFailed, eval_time: 13m, exp_alerts: []}
+
+  - name: two agents have not found each other, and members that are not scraped do no harm
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_members{node="a", job="east", status="alive"}', values: 1x6}
+      - {series: 'paceline_gossip_members{node="b", job="east", status="alive"}', values: 1x6}
+      - {series: 'paceline_gossip_members{node="c", job="west", status="alive"}', values: 9x6}
+      - {series: 'paceline_gossip_members{node="d", job="west", status="alive"}', values: 9x6}
+      - {series: 'paceline_gossip_members{node="e", job="north", status="alive"}', values: 1x6}
+    alert_rule_test:
+      - {alertname: PacelineClusterSplit, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineClusterSplit
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: east}
+            exp_annotations:
+              summary: An agent of east sees fewer alive members (1) than there are running agents.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
+
+  - name: a member refutes every minute, not just once
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_swim_total{node="a", event="refutations"}', values: 0+1x10}
+      - {series: 'paceline_gossip_swim_total{node="b", event="refutations"}', values: 0 1x9}
+    alert_rule_test:
+      - {alertname: PacelineMemberFlapping, eval_time: 3m, exp_alerts: []}
+      - alertname: PacelineMemberFlapping
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, event: refutations}
+            exp_annotations:
+              summary: a is repeatedly suspected or declared dead, although it is running.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinememberflapping
+
+  - name: the health score stays high, not just for a moment
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_health{node="a"}', values: 2x12}
+      - {series: 'paceline_gossip_health{node="b"}', values: 7 0x11}
+    alert_rule_test:
+      - {alertname: PacelineMemberSlow, eval_time: 9m, exp_alerts: []}
+      - alertname: PacelineMemberSlow
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a misses acks, because its process or its network is slow.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
+
+  - name: probes keep needing TCP, not just once
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_swim_total{node="a", event="probes_acked_by_tcp"}', values: 0+3x20}
+      - {series: 'paceline_gossip_swim_total{node="b", event="probes_acked_by_tcp"}', values: 0 1x19}
+    alert_rule_test:
+      - {alertname: PacelineUdpBlocked, eval_time: 15m, exp_alerts: []}
+      - alertname: PacelineUdpBlocked
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, event: probes_acked_by_tcp}
+            exp_annotations:
+              summary: a reaches a member only over TCP.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
+
+  - name: a peer keeps using another key, not just during a rotation
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_faults_total{node="a", kind="malformed stream: UNDECRYPTABLE"}', values: 1+4x20}
+      - {series: 'paceline_gossip_faults_total{node="b", kind="malformed packet: UNDECRYPTABLE"}', values: 1 5 9x18}
+      - {series: 'paceline_gossip_faults_total{node="c", kind="malformed packet: TOO_LARGE"}', values: 1+4x20}
+    alert_rule_test:
+      - {alertname: PacelineUndecryptableGossip, eval_time: 15m, exp_alerts: []}
+      - alertname: PacelineUndecryptableGossip
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, kind: "malformed stream: UNDECRYPTABLE"}
+            exp_annotations:
+              summary: a keeps receiving gossip that none of its keys can decrypt.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineundecryptablegossip
+
+  - name: a queue stays long, not just in a burst
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_queued{node="a", queue="events"}', values: 1500x6}
+      - {series: 'paceline_gossip_queued{node="b", queue="membership"}', values: 3000 2000 10x4}
+    alert_rule_test:
+      - {alertname: PacelineBroadcastBacklog, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineBroadcastBacklog
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, queue: events}
+            exp_annotations:
+              summary: a has 1500 broadcasts in its queue for events.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
+
+  - name: a catalog stays stale or unknown, not just during a start
+    interval: 1m
+    input_series:
+      - {series: 'paceline_catalog_freshness{node="a", state="stale"}', values: 1x3}
+      - {series: 'paceline_catalog_freshness{node="b", state="unknown"}', values: 1x3}
+      - {series: 'paceline_catalog_freshness{node="c", state="unknown"}', values: 1 0x2}
+      - {series: 'paceline_catalog_freshness{node="d", state="current"}', values: 1x3}
+    alert_rule_test:
+      - {alertname: PacelineCatalogNotCurrent, eval_time: 1m, exp_alerts: []}
+      - alertname: PacelineCatalogNotCurrent
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: a, state: stale}
+            exp_annotations:
+              summary: The catalog of a is stale.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+          - exp_labels: {severity: critical, node: b, state: unknown}
+            exp_annotations:
+              summary: The catalog of b is unknown.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+
+  - name: many queries get SERVFAIL, not a few, and NXDOMAIN is no failure
+    interval: 1m
+    input_series:
+      - {series: 'paceline_dns_queries_total{node="a", transport="udp"}', values: 0+60x12}
+      - {series: 'paceline_dns_queries_total{node="a", transport="tcp"}', values: 0+60x12}
+      - {series: 'paceline_dns_errors_total{node="a", rcode="servfail"}', values: 0+30x12}
+      - {series: 'paceline_dns_queries_total{node="b", transport="udp"}', values: 0+60x12}
+      - {series: 'paceline_dns_errors_total{node="b", rcode="servfail"}', values: 0+1x12}
+      - {series: 'paceline_dns_errors_total{node="b", rcode="nxdomain"}', values: 0+50x12}
+      - {series: 'paceline_dns_queries_total{node="idle", transport="udp"}', values: 0x12}
+      - {series: 'paceline_dns_errors_total{node="idle", rcode="servfail"}', values: 0x12}
+    alert_rule_test:
+      - {alertname: PacelineDnsFailing, eval_time: 10m, exp_alerts: []}
+      - alertname: PacelineDnsFailing
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: a}
+            exp_annotations:
+              summary: a answers 25% of DNS queries with SERVFAIL.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
+
+  - name: a stale datacenter is one alert for each cluster that reads it
+    interval: 1m
+    input_series:
+      - {series: 'paceline_wan_stale{node="a", job="east", datacenter="west"}', values: 1x3}
+      - {series: 'paceline_wan_stale{node="b", job="east", datacenter="west"}', values: 1x3}
+      - {series: 'paceline_wan_stale{node="a", job="east", datacenter="north"}', values: 1 0x2}
+    alert_rule_test:
+      - {alertname: PacelineDatacenterStale, eval_time: 1m, exp_alerts: []}
+      - alertname: PacelineDatacenterStale
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: east, datacenter: west}
+            exp_annotations:
+              summary: "Agents of east without current data from west: 2."
+              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
+
+  - name: a problem lasts, or the datacenters stay unknown
+    interval: 1m
+    input_series:
+      - {series: 'paceline_wan_problems{node="a"}', values: 2x6}
+      - {series: 'paceline_wan_datacenters_unknown{node="b"}', values: 1x6}
+      - {series: 'paceline_wan_problems{node="c"}', values: 1 1 0x4}
+      - {series: 'paceline_wan_datacenters_unknown{node="c"}', values: 1 0x5}
+    alert_rule_test:
+      - {alertname: PacelineDatacenterLinkProblem, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineDatacenterLinkProblem
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a has a problem with the links to other datacenters.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
+          - exp_labels: {severity: warning, node: b}
+            exp_annotations:
+              summary: b has a problem with the links to other datacenters.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
+
+  - name: registration keeps failing, not just while a server restarts
+    interval: 1m
+    input_series:
+      - {series: 'paceline_consul_registered{node="a"}', values: 0x6}
+      - {series: 'paceline_consul_registered{node="b"}', values: 0 0 1x4}
+    alert_rule_test:
+      - {alertname: PacelineConsulNotRegistered, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineConsulNotRegistered
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: a}
+            exp_annotations:
+              summary: a cannot register all of its services in Consul.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineconsulnotregistered
+
+  - name: Consul's data is older than two minutes
+    interval: 1m
+    input_series:
+      - {series: 'paceline_consul_staleness_seconds{node="a"}', values: 0+60x3}
+      - {series: 'paceline_consul_staleness_seconds{node="b"}', values: 0 0 0 30}
+    alert_rule_test:
+      - {alertname: PacelineConsulStale, eval_time: 2m, exp_alerts: []}
+      - alertname: PacelineConsulStale
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a answers with data from Consul that is 3m 0s old.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
+
+  - name: the API server has been lost for more than two minutes
+    interval: 1m
+    input_series:
+      - {series: 'paceline_kubernetes_staleness_seconds{node="a"}', values: 0+60x3}
+      - {series: 'paceline_kubernetes_staleness_seconds{node="b"}', values: 0 0 0 30}
+    alert_rule_test:
+      - {alertname: PacelinePodsStale, eval_time: 2m, exp_alerts: []}
+      - alertname: PacelinePodsStale
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a lost the Kubernetes API server 3m 0s ago.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinepodsstale
+
+  - name: pods stay invalid or refused
+    interval: 1m
+    input_series:
+      - {series: 'paceline_kubernetes_pods{node="a", state="invalid"}', values: 2x11}
+      - {series: 'paceline_kubernetes_pods{node="b", state="refused"}', values: 1x11}
+      - {series: 'paceline_kubernetes_pods{node="b", state="invalid"}', values: 0x11}
+      - {series: 'paceline_kubernetes_pods{node="b", state="registered"}', values: 30x11}
+    alert_rule_test:
+      - {alertname: PacelinePodsNotRegistered, eval_time: 9m, exp_alerts: []}
+      - alertname: PacelinePodsNotRegistered
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a, state: invalid}
+            exp_annotations:
+              summary: "Annotated pods on a that are invalid: 2."
+              runbook_url: docs/how-to/troubleshoot.md#pacelinepodsnotregistered
+          - exp_labels: {severity: warning, node: b, state: refused}
+            exp_annotations:
+              summary: "Annotated pods on b that are refused: 1."
+              runbook_url: docs/how-to/troubleshoot.md#pacelinepodsnotregistered
