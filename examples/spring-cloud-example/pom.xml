@@ -11,7 +11,7 @@
 
   <artifactId>spring-cloud-example</artifactId>
   <name>Paceline example for Spring Cloud</name>
-  <description>A Spring Boot application that is a member; a separate module, so that the other examples do not inherit Spring</description>
+  <description>The applications of the Spring tutorial; a separate module, so that the other examples do not inherit Spring</description>
 
   <properties>
     <module.name>io.paceline.examples.spring</module.name>
@@ -71,39 +71,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <!-- A short name, for the README's command. -->
-    <finalName>spring-cloud-example</finalName>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>io.paceline.examples.SpringExample</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>beside-the-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -1,5 +1,6 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.httpclient.DiscoveryHttpClient;
@@ -37,8 +38,8 @@ public final class HttpFailoverExample {
       try (HttpServerProcess first = HttpServerProcess.start("orders-1", seed);
           HttpServerProcess second = HttpServerProcess.start("orders-2", seed)) {
         awaitBoth(node);
-        Callable<String> jdk = jdkCall(node);
-        Callable<String> okHttp = okHttpCall(node);
+        Callable<String> jdk = jdkCall(node.catalog());
+        Callable<String> okHttp = okHttpCall(node.catalog());
         report("JDK", jdk);
         report("OkHttp", okHttp);
 
@@ -50,11 +51,11 @@ public final class HttpFailoverExample {
     }
   }
 
-  private static Callable<String> jdkCall(GossipNode node) {
+  private static Callable<String> jdkCall(ServiceCatalog catalog) {
     // region jdk
     HttpClient http =
         DiscoveryHttpClient.wrap(
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build(), node.catalog());
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build(), catalog);
 
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
@@ -64,10 +65,10 @@ public final class HttpFailoverExample {
     return () -> http.send(request, BodyHandlers.ofString()).body();
   }
 
-  private static Callable<String> okHttpCall(GossipNode node) {
+  private static Callable<String> okHttpCall(ServiceCatalog catalog) {
     // region okhttp
     OkHttpClient http =
-        DiscoveryInterceptor.install(new OkHttpClient.Builder(), node.catalog())
+        DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog)
             .connectTimeout(Duration.ofSeconds(1))
             .build();
 

@@ -1,8 +1,6 @@
 package io.paceline.examples;
 
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.Paceline;
 import io.paceline.resolver.CatalogResolver;
 import java.net.InetAddress;
 import java.security.Security;
@@ -22,17 +20,17 @@ public final class JdkResolverExample {
     Security.setProperty("networkaddress.cache.ttl", "0"); // set this first: it is read once
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
 
-    GossipNode node = GossipNode.start(GossipConfig.lan("shop-1").seeds(args).build());
+    Paceline paceline = Paceline.builder().join(args).start();
     CatalogResolver resolver =
-        CatalogResolver.builder(node.catalog())
+        CatalogResolver.builder(paceline.catalog())
             .domain("paceline")
             .domain("service.consul")
             .install();
 
-    node.catalog().register(ServiceInstance.builder("shop").port(8080).build()).join();
+    paceline.register("shop", 8080);
     System.out.println(InetAddress.getByName("shop.paceline"));
     // endregion
     resolver.close();
-    node.close();
+    paceline.close();
   }
 }

@@ -58,8 +58,12 @@ final class Shell implements AutoCloseable {
   /** Starts a command line of bash, which only the interop suite may need. */
   Job start(String command) throws IOException {
     ProcessBuilder bash = new ProcessBuilder(RealProgram.BASH.path().toString(), "-c", command);
-    bash.environment().merge("PATH", JAVA_BIN.toString(), (path, java) -> java + ":" + path);
+    useThisJava(bash);
     return start(bash);
+  }
+
+  static void useThisJava(ProcessBuilder shell) {
+    shell.environment().merge("PATH", JAVA_BIN.toString(), (path, java) -> java + ":" + path);
   }
 
   /** Starts {@code java} without a shell. */

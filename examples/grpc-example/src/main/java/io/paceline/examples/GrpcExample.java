@@ -6,6 +6,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -31,14 +32,14 @@ public final class GrpcExample {
   }
 
   private static void call(GossipNode node) {
+    ServiceCatalog catalog = node.catalog();
     // region grpc
-    NameResolverRegistry.getDefaultRegistry()
-        .register(new PacelineNameResolverProvider(node.catalog(), node.catalog()::chooser));
+    NameResolverRegistry.getDefaultRegistry().register(new PacelineNameResolverProvider(catalog));
 
     ManagedChannel channel =
         Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create()).build();
     // endregion
-    while (node.catalog().lookup("orders").entries().size() < 2) {
+    while (catalog.lookup("orders").entries().size() < 2) {
       Thread.onSpinWait(); // wait until both servers are known, so that the output shows both
     }
     Set<String> greetings = new TreeSet<>();

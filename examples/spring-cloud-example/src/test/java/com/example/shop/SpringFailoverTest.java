@@ -1,4 +1,4 @@
-package io.paceline.examples;
+package com.example.shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -14,12 +14,12 @@ import org.springframework.boot.test.context.SpringBootTest;
 @WithTestCluster
 class SpringFailoverTest {
   @Test
-  void calls_survive_a_crash(TestCluster cluster, @Autowired SpringExample shop) {
+  void calls_survive_a_crash(TestCluster cluster, @Autowired ShopApplication shop) {
     TestNode first = cluster.startStub("orders");
-    assertEquals(first.name(), shop.ask());
+    assertEquals("orders says: " + first.name(), shop.ask());
     TestNode second = cluster.startStub("orders");
     first.crash();
-    assertEquals(second.name(), shop.ask());
+    assertEquals("orders says: " + second.name(), shop.ask());
   }
 }
 // endregion

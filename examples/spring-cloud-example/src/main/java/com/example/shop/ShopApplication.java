@@ -1,7 +1,6 @@
-package io.paceline.examples;
+// region file
+package com.example.shop;
 
-import jakarta.servlet.http.HttpServletRequest;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -10,35 +9,28 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-// region spring
-/** {@code GET /ask/orders} calls an instance of that service by its name. */
 @SpringBootApplication
 @RestController
-public class SpringExample {
+public class ShopApplication {
   private final RestClient client;
 
-  SpringExample(@LoadBalanced RestClient.Builder builder) {
+  ShopApplication(@LoadBalanced RestClient.Builder builder) {
     this.client = builder.build();
   }
 
   @Bean
-  @LoadBalanced
+  @LoadBalanced // the host in a URL is the name of a service
   static RestClient.Builder loadBalanced() {
     return RestClient.builder();
   }
 
-  @GetMapping("/hello")
-  String hello(HttpServletRequest request) {
-    return "hello from port " + request.getLocalPort();
-  }
-
-  @GetMapping("/ask/orders")
-  @Nullable String ask() {
-    return client.get().uri("http://orders/hello").retrieve().body(String.class);
+  @GetMapping("/ask")
+  String ask() {
+    return "orders says: " + client.get().uri("http://orders/hello").retrieve().body(String.class);
   }
 
   public static void main(String[] args) {
-    SpringApplication.run(SpringExample.class, args);
+    SpringApplication.run(ShopApplication.class, args);
   }
 }
 // endregion
