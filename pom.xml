@@ -445,7 +445,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- Invalid Javadoc fails the build here; .ci/public-api.xml checks for missing Javadoc. -->
+            <!-- For a release. The profile "lint" has the same checks. -->
             <doclint>all,-missing</doclint>
             <failOnWarnings>${failOnWarnings}</failOnWarnings>
             <quiet>true</quiet>
@@ -520,12 +520,15 @@
 
     <profile>
       <!--
-        mvn verify -Plint: the static checks, without tests. javac compiles everything with Error Prone, NullAway and lint.
+        mvn verify -Plint: the static checks, without tests. javac compiles everything with Error Prone, NullAway, lint and doclint.
         Error Prone and the formatter use javac's internals (opened in .mvn/jvm.config), and need JDK 17 to 25.
       -->
       <id>lint</id>
       <properties>
         <skipTests>true</skipTests>
+        <!-- Only the tests need the runnable jars, and the libraries beside them. -->
+        <shade.skip>true</shade.skip>
+        <mdep.skip>true</mdep.skip>
       </properties>
       <build>
         <plugins>
@@ -556,6 +559,8 @@
               <failOnWarning>${failOnWarnings}</failOnWarning>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing</arg>
+                <!-- What javadoc would reject, without a run of it for each module. .ci/public-api.xml checks for missing Javadoc. -->
+                <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!--
@@ -596,7 +601,8 @@
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
                 io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
-                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**,io/paceline/testkit/**
+                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
+                io/paceline/spring/**,io/paceline/testkit/**
               </includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>
@@ -610,9 +616,6 @@
                 </goals>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
           </plugin>
         </plugins>
       </build>

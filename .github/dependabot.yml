@@ -13,6 +13,13 @@ updates:
       # The adapters are built for Spring Boot 3, and tested with 4.
       - dependency-name: org.springframework*
         update-types: [version-update:semver-major]
+  - package-ecosystem: pip
+    directory: /tools/site
+    schedule:
+      interval: monthly
+    groups:
+      site:
+        patterns: ["*"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

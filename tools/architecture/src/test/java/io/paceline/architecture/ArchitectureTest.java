@@ -3,6 +3,7 @@ package io.paceline.architecture;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,14 +20,18 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleDescriptor.Exports;
-import java.nio.ByteBuffer;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -143,9 +148,44 @@ class ArchitectureTest {
         .containsAll(exportedPackages());
   }
 
+  /**
+   * The compiler checks this only for a module with a descriptor. The others would fail on the
+   * module path, and so would their Javadoc in a release.
+   */
+  @Test
+  void published_jars_use_only_packages_that_are_exported_to_them() throws IOException {
+    Map<String, Predicate<String>> readers = new HashMap<>();
+    for (ModuleDescriptor descriptor : descriptors()) {
+      descriptor.packages().forEach(name -> readers.put(name, descriptor.name()::equals));
+      for (Exports exports : descriptor.exports()) {
+        readers.merge(
+            exports.source(),
+            reader -> !exports.isQualified() || exports.targets().contains(reader),
+            Predicate::or);
+      }
+    }
+    Set<String> violations = new TreeSet<>();
+    for (Path module : modules) {
+      String pom = module.resolve("pom.xml").toString();
+      if (Files.exists(module.resolve("src/main/java"))
+          && find("<maven.deploy.skip>true", pom).findAny().isEmpty()) {
+        String name = find("<module.name>(.*)</", pom).findFirst().orElseThrow().group(1);
+        classes.stream()
+            .filter(type -> fileOf(type).startsWith(module.resolve("target")))
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .map(use -> use.getTargetClass().getPackageName())
+            .filter(used -> !readers.getOrDefault(used, reader -> true).test(name))
+            .forEach(used -> violations.add(used + " is not exported to " + name));
+      }
+    }
+
+    assertThat(readers).as("packages of the modules").isNotEmpty();
+    assertThat(violations).isEmpty();
+  }
+
   /** A new component changes a record's constructor, and so breaks its callers. */
   @Test
-  void no_exported_type_is_a_record() throws IOException {
+  void no_exported_type_is_a_record() {
     Set<String> exported = exportedPackages();
 
     assertThat(classes)
@@ -222,21 +262,28 @@ class ArchitectureTest {
   }
 
   private static String folderOf(JavaClass type) {
-    return ROOT.relativize(Path.of(type.getSource().orElseThrow().getUri())).getName(0).toString();
+    return ROOT.relativize(fileOf(type)).getName(0).toString();
   }
 
-  private static Set<String> exportedPackages() throws IOException {
-    Set<String> packages = new TreeSet<>();
-    for (Path module : modules) {
-      Path descriptor = module.resolve("target/classes/module-info.class");
-      if (Files.exists(descriptor)) {
-        ModuleDescriptor.read(ByteBuffer.wrap(Files.readAllBytes(descriptor))).exports().stream()
-            .filter(exports -> !exports.isQualified())
-            .map(Exports::source)
-            .forEach(packages::add);
-      }
-    }
-    return packages;
+  private static Path fileOf(JavaClass type) {
+    return Path.of(type.getSource().orElseThrow().getUri());
+  }
+
+  private static Set<String> exportedPackages() {
+    return descriptors().stream()
+        .flatMap(descriptor -> descriptor.exports().stream())
+        .filter(exports -> !exports.isQualified())
+        .map(Exports::source)
+        .collect(toCollection(TreeSet::new));
+  }
+
+  private static List<ModuleDescriptor> descriptors() {
+    return modules.stream()
+        .map(module -> module.resolve("target/classes"))
+        .filter(output -> Files.exists(output.resolve("module-info.class")))
+        .flatMap(output -> ModuleFinder.of(output).findAll().stream())
+        .map(ModuleReference::descriptor)
+        .toList();
   }
 
   /** A member type of a package-private interface is public, but inaccessible. */
