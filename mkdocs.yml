@@ -49,8 +49,7 @@ theme:
   # The reader's own fonts, instead of Google's.
   font: false
   favicon: icon.svg
-  icon:
-    logo: material/bike-fast
+  logo: icon.svg
   features:
     - content.code.copy
     - navigation.footer
@@ -64,9 +63,11 @@ theme:
       toggle: {icon: material/brightness-auto, name: Switch to light mode}
     - media: "(prefers-color-scheme: light)"
       scheme: default
+      primary: white
       toggle: {icon: material/brightness-7, name: Switch to dark mode}
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
+      primary: black
       toggle: {icon: material/brightness-4, name: Follow the system's setting}
 
 extra_css:

@@ -11,6 +11,7 @@ from urllib.parse import quote, unquote, urlsplit
 from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[2]
+ICON = ROOT / "sidecar/src/main/resources/io/paceline/sidecar/ui/icon.svg"
 # The site's folder for the files outside docs/.
 OUTSIDE = "repository/"
 LINK = re.compile(r'(<(a|img|source)\b[^>]*?\b(?:href|src|srcset)=")([^"]+)')
@@ -28,6 +29,7 @@ def on_files(files, config):
     for path in git("ls-files", "--cached", "--others", "--exclude-standard", "*.md", ":!docs"):
         if (ROOT / path).exists():
             files.append(File.generated(config, OUTSIDE + path, abs_src_path=str(ROOT / path)))
+    files.append(File.generated(config, "icon.svg", abs_src_path=str(ICON)))
     files.append(File.generated(config, "mermaid.min.js", abs_src_path=config.extra["mermaid"]))
     if config.extra["javadoc"]:
         javadoc = Path(config.extra["javadoc"])
