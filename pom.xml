@@ -526,6 +526,8 @@
       <id>lint</id>
       <properties>
         <skipTests>true</skipTests>
+        <!-- Failsafe ignores skipTests. -->
+        <skipITs>true</skipITs>
         <!-- Only the tests need the runnable jars, and the libraries beside them. -->
         <shade.skip>true</shade.skip>
         <mdep.skip>true</mdep.skip>
