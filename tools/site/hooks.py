@@ -42,7 +42,10 @@ def on_files(files, config):
         files.append(File.generated(config, "javadoc/index.html", content="This site was built without the Javadoc."))
 
     listed = set(entries(config.nav))
-    config.nav = expand(config.nav, sorted(f.src_uri for f in files.documentation_pages() if f.src_uri not in listed))
+    index = files.get_file_from_path("index.md").content_string
+    pages = [file.src_uri for file in files.documentation_pages() if file.src_uri not in listed]
+    # In the order of the index. For a page that it does not link to, partition() returns all of it.
+    config.nav = expand(config.nav, sorted(pages, key=lambda page: len(index.partition(f"]({page})")[0])))
 
 
 def on_page_markdown(markdown, page, config, files):
