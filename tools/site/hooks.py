@@ -57,12 +57,19 @@ def on_page_markdown(markdown, page, config, files):
 
 def on_page_content(html, page, config, files):
     html = LINK.sub(lambda link: link[1] + site_link(link[3], link[2] != "a", page.file, config, files), html)
-    # In a table, GitHub needs a backslash before each |, even in code. Python-Markdown would show it.
-    html = re.sub(r"<td\b.*?</td>", lambda cell: cell[0].replace(r"\|", "|"), html)
+    html = re.sub(r"<td(.*?)>(.*?)</td>", lambda cell: table_cell(*cell.groups()), html)
+    html = re.sub(r'<pre class="mermaid">[^<]*<code>[^<]*xychart[^<]*</code></pre>', r'<div class="chart">\g<0></div>', html)
     # Without this script, the theme would load Mermaid from a third party. It is large, so only pages with a diagram get it.
     if 'class="mermaid"' in html:
         html += f'<script src="{files.get_file_from_path("mermaid.min.js").url_relative_to(page.file)}"></script>'
     return html
+
+
+def table_cell(attributes, html):
+    if len(re.sub(r"<.*?>", "", html)) > 80 and "<br" not in html:
+        attributes += ' class="prose"'
+    # GitHub needs a backslash before each | in a table, even in code. Python-Markdown would show it.
+    return f"<td{attributes}>" + html.replace(r"\|", "|") + "</td>"
 
 
 def github_anchor(heading, separator):
