@@ -61,5 +61,6 @@ module io.paceline.gossip {
       io.paceline,
       io.paceline.http,
       io.paceline.sidecar,
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.testkit;
 }
