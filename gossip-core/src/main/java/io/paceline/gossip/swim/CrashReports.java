@@ -45,6 +45,7 @@ final class CrashReports {
   private final Membership membership;
   private final PendingPings pings;
   private final Supplier<WatchRing> ring;
+  private final RoundTripSampler sampler;
   private final Map<String, Check> checks = new HashMap<>(); // looked up, never iterated
   private final TokenBucket reportedChecks =
       new TokenBucket(SwimLimits.CRASH_CHECKS_PER_SECOND, SwimLimits.CRASH_CHECKS_BURST);
@@ -54,6 +55,7 @@ final class CrashReports {
     this.membership = membership;
     this.pings = pings;
     this.ring = ring;
+    this.sampler = new RoundTripSampler(core, pings);
   }
 
   // ---- inputs ----
@@ -118,10 +120,21 @@ final class CrashReports {
 
   /** At least two round trips, and longer while the local member is slow itself (Lifeguard). */
   private long stepNanos() {
-    long timeoutNanos = core.config.probe().timeout().toNanos();
-    long stepNanos =
-        Math.max(timeoutNanos / STEPS_PER_PROBE_TIMEOUT, 2 * core.roundTrips.medianNanos());
-    return core.health.scale(stepNanos);
+    return core.health.scale(Math.max(stepNanosMin(), 2 * core.roundTrips.medianNanos()));
+  }
+
+  private long stepNanosMin() {
+    return core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT;
+  }
+
+  /**
+   * Long round trips may be those of processes that were starting, the local one included. A JVM
+   * can take 100 ms for its first acks. Only new samples tell that from a slow network.
+   */
+  private void confirmLongRoundTrips(long nowNanos, String checked) {
+    if (2 * core.roundTrips.medianNanos() > stepNanosMin()) {
+      sampler.sample(nowNanos, checked);
+    }
   }
 
   /** The evidence about one member: the local pings, and the watchers that have reported it. */
@@ -157,7 +170,7 @@ final class CrashReports {
     private void step(long nowNanos) {
       if (steps++ < (refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT)) {
         ping.sendUdp();
-        ping.timeoutAt(nowNanos + stepNanos(), this::step);
+        awaitEndOfStep(nowNanos, nowNanos);
       } else {
         failed = true; // the ping stays open: a late ack still disproves the crash
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
@@ -165,6 +178,18 @@ final class CrashReports {
             member.name(),
             new SuspicionRecord(nowNanos, Kind.PROBE_FAILED, member.incarnation(), "", detail));
         conclude(nowNanos, List.copyOf(watchers));
+      }
+    }
+
+    /** New samples may change the length of a step while it lasts. */
+    private void awaitEndOfStep(long nowNanos, long beganNanos) {
+      long leftNanos = stepNanos() - (nowNanos - beganNanos);
+      if (leftNanos <= 0) {
+        step(nowNanos);
+      } else {
+        confirmLongRoundTrips(nowNanos, member.name());
+        long nextNanos = nowNanos + Math.min(leftNanos, stepNanosMin());
+        ping.timeoutAt(nextNanos, now -> awaitEndOfStep(now, beganNanos));
       }
     }
 

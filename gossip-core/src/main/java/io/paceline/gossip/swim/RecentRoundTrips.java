@@ -9,7 +9,7 @@ import java.util.Arrays;
  * thread-safe.
  */
 final class RecentRoundTrips {
-  private static final int SAMPLES = 9;
+  static final int SAMPLES = 9;
 
   private final long[] nanos = new long[SAMPLES];
 
@@ -29,6 +29,13 @@ final class RecentRoundTrips {
 
   void add(long roundTripNanos) {
     nanos[(int) (added++ % SAMPLES)] = roundTripNanos;
+  }
+
+  /** Takes the result of the {@link RoundTripSampler} in place of all samples. */
+  void replaceAll(long medianNanos) {
+    for (int i = 0; i < SAMPLES; i++) {
+      add(medianNanos);
+    }
   }
 
   /** The lower median. */
