@@ -69,22 +69,22 @@ final class PooledSockets {
 
     @Override
     public Socket createSocket(String host, int port) {
-      throw new UnsupportedOperationException();
+      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException();
+      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) {
-      throw new UnsupportedOperationException();
+      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException();
+      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
     }
   }
 }
