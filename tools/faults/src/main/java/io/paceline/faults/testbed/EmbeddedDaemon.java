@@ -66,7 +66,11 @@ final class EmbeddedDaemon implements MemberDaemon {
 
   @Override
   public Reply find(String service) throws IOException {
-    return LocalHttp.JSON.fromJson(http.put("/lookup", service).ok(), Reply.class);
+    String body = http.put("/lookup", service).ok();
+    if (body.isEmpty()) {
+      throw new IOException("the member stopped between the head and the body of its response");
+    }
+    return LocalHttp.JSON.fromJson(body, Reply.class);
   }
 
   @Override
