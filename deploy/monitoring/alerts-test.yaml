@@ -19,6 +19,21 @@ tests:
               summary: Prometheus cannot scrape the agent at a:8500.
               runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
 
+  - name: all targets have vanished, not just one
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_health{node="a"}', values: 0 stale}
+      - {series: 'paceline_gossip_health{node="b"}', values: 0x14 stale}
+    alert_rule_test:
+      - {alertname: PacelineMetricsMissing, eval_time: 24m, exp_alerts: []}
+      - alertname: PacelineMetricsMissing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Prometheus has no metrics of any Paceline member.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+
   - name: a certificate enters its last 14 days (1,209,600 s)
     interval: 1m
     input_series:

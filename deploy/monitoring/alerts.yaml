@@ -13,6 +13,15 @@ groups:
           summary: Prometheus cannot scrape the agent at {{ $labels.instance }}.
           runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
 
+      # A target that is no longer discovered has no series "up", and all other rules then stay silent.
+      - alert: PacelineMetricsMissing
+        expr: absent(paceline_gossip_health)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus has no metrics of any Paceline member.
+          runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+
       - alert: PacelineCertificateExpiring
         expr: paceline_tls_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
