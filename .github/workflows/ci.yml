@@ -44,6 +44,4 @@ jobs:
       - run: .ci/interop
         env:
           NO_KUBERNETES: tools/kubernetes/cluster cannot start in a container with cgroup v2
-      # The checkout belongs to another user than the container's root, and the site's build asks Git for the files.
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/lint

@@ -26,7 +26,7 @@ def on_config(config):
 
 def on_files(files, config):
     """Adds what is not in docs/, and completes the navigation."""
-    for path in git("ls-files", "--cached", "--others", "--exclude-standard", "*.md", ":!docs"):
+    for path in source_files("*.md", ":!docs"):
         if (ROOT / path).exists():
             files.append(File.generated(config, OUTSIDE + path, abs_src_path=str(ROOT / path)))
     files.append(File.generated(config, "icon.svg", abs_src_path=str(ICON)))
@@ -100,7 +100,7 @@ def site_link(link, is_image, source, config, files):
     elif config.extra["repository"]:
         return posixpath.join(config.extra["repository"], "blob", *git("rev-parse", "HEAD"), quote(path)) + fragment
     else:
-        text = "\n".join(git("ls-files", path)) if target.is_dir() else target.read_text("utf-8")
+        text = "\n".join(source_files(path)) if target.is_dir() else target.read_text("utf-8")
         # Web servers hide names that begin with a dot. The byte order mark tells the browser the encoding.
         copy = File.generated(config, f"{OUTSIDE}{path}.txt".replace("/.", "/_"), content=text.encode("utf-8-sig"))
     if copy.src_uri not in files.src_uris:
@@ -126,6 +126,10 @@ def expand(nav, pages):
         is_pattern = isinstance(part, str) and "*" in part
         expanded += [page for page in pages if fnmatch(page, part)] if is_pattern else [expand(part, pages)]
     return expanded
+
+
+def source_files(*patterns):
+    return git("ls-files", "--cached", "--others", "--exclude-standard", *patterns)
 
 
 def git(*arguments):
