@@ -63,6 +63,8 @@ final class Convergence {
         expectAlive(node);
       }
     }
+    // The engine's thread publishes the members first, and then the catalog that goes with them.
+    TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
     Freshness freshness = observer.paceline().node().catalog().snapshot().freshness();
     if (CatalogFreshness.isArriving(freshness)) {
       differences.add("the catalog of %s is %s".formatted(observer, freshness));
