@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +27,7 @@ public final class ScriptedHttpServer implements AutoCloseable {
   private final Thread acceptor = new Thread(this::accept, "scripted-http");
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
   private final List<Thread> readers = new CopyOnWriteArrayList<>();
-  private final List<Received> received = new CopyOnWriteArrayList<>();
+  private final List<Received> received = new ArrayList<>();
   private volatile Function<Received, String> script;
 
   /** Listens on a free port of the address. */
@@ -48,8 +49,8 @@ public final class ScriptedHttpServer implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** The requests so far. */
-  public List<Received> received() {
+  /** The requests so far. The script's bytes for each of them have been written. */
+  public synchronized List<Received> received() {
     return List.copyOf(received);
   }
 
@@ -118,13 +119,16 @@ public final class ScriptedHttpServer implements AutoCloseable {
       BufferedReader in =
           new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        Received request = read(line.replace(" HTTP/1.1", ""), in);
-        received.add(request);
-        socket.getOutputStream().write(script.apply(request).getBytes(US_ASCII));
+        handle(read(line.replace(" HTTP/1.1", ""), in), socket);
       }
     } catch (IOException e) {
       // the connection was closed
     }
+  }
+
+  private synchronized void handle(Received request, Socket socket) throws IOException {
+    received.add(request);
+    socket.getOutputStream().write(script.apply(request).getBytes(US_ASCII));
   }
 
   private static Received read(String first, BufferedReader in) throws IOException {
