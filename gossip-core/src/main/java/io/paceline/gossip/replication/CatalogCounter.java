@@ -5,7 +5,7 @@ public enum CatalogCounter {
   MALFORMED("Messages that were dropped, because they break the protocol."),
   UNKNOWN_KIND("Messages that were dropped, because their version or kind is unknown."),
   UNKNOWN_SENDER(
-      "Messages that were dropped, because the sender is no known member with a" + " catalog."),
+      "Messages that were dropped, because the sender is no known member with a catalog."),
   UNKNOWN_OWNER("Changes that were dropped, because their owner is neither alive nor suspect."),
   REFUSED(
       "Changes of peers that were rejected at a limit. The services that they"
@@ -22,7 +22,7 @@ public enum CatalogCounter {
   STREAMS_SENT("Messages that were sent over TCP."),
   BYTES_SENT("Bytes that were sent: in datagrams, over TCP and piggybacked."),
   EPOCHS_RAISED(
-      "Times that this node started a new epoch of its log, because a peer knew a" + " later one.");
+      "Times that this node started a new epoch of its log, because a peer knew a later one.");
 
   private final String description;
 

@@ -33,10 +33,10 @@ public enum SwimCounter {
   MERGES_REFUSED("Incoming or outgoing joins that the merge hook rejected."),
   MEMBERS_REFUSED("New members that were rejected, because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
-      "New members that were dropped without a ping, because too many arrived at" + " once."),
+      "New members that were dropped without a ping, because too many arrived at once."),
   UNVERIFIED_MEMBERS_EXPIRED("New members that were dropped, because they did not ack in time."),
   INDIRECT_PINGS_REFUSED(
-      "Requests for an indirect ping that were rejected, because there were too" + " many."),
+      "Requests for an indirect ping that were rejected, because there were too many."),
   STALLS("Pauses of this process that lasted as long as a probe may take.");
 
   private final String description;

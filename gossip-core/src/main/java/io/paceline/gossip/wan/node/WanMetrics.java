@@ -54,7 +54,7 @@ public final class WanMetrics {
   private static final MetricFamily ROUND_TRIP =
       duration(
               "paceline.wan.round.trip",
-              "Measured round-trip time to the datacenter, summed over all links on the" + " path.")
+              "Measured round-trip time to the datacenter, summed over all links on the path.")
           .tag("datacenter");
   private static final MetricFamily LAG =
       duration(
