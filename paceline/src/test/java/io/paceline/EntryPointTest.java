@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;
@@ -31,11 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,19 +206,13 @@ class EntryPointTest {
       try (closing) {
         closing.register("web", 8080);
         caller.service("web").await(PATIENCE);
-        CountDownLatch watching = new CountDownLatch(1);
-        caller
-            .catalog()
-            .watch(
-                "web",
-                event -> {
-                  watching.countDown();
-                  if (event instanceof CatalogEvent.Updated changed
-                      && changed.entry().instance().drainingUntil().isPresent()) {
-                    duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);
-                  }
-                });
-        watching.await();
+        // The drain lasts until the caller acknowledges it, which it does after this.
+        Supplier<CompletableFuture<Void>> beforeAck =
+            () -> {
+              duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);
+              return CompletableFuture.completedFuture(null);
+            };
+        caller.catalog().watchAll(new CatalogRelay(() -> {}, beforeAck));
       }
       assertThat(duringDrain).succeedsWithin(PATIENCE);
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
@@ -22,8 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -165,18 +165,25 @@ class PacelineTest {
         Paceline b = member(gossip("b").leaveTimeout(Duration.ZERO).seeds(address(a))).start()) {
       a.register("web", 8080);
       eventually(() -> !b.catalog().lookup("web").isEmpty());
-      a.registry().acknowledged().join(); // the first one loads classes, which takes as long
-      AtomicBoolean known = new AtomicBoolean();
-      b.catalog()
-          .watchAll(
-              now ->
-                  known.set(
-                      now.service("web").entries().get(0).instance().drainingUntil().isPresent()),
-              CompletableFuture.delayedExecutor(150, TimeUnit.MILLISECONDS));
+      CompletableFuture<ServiceView> awaited = new CompletableFuture<>();
+      CompletableFuture<Void> delivered = new CompletableFuture<>();
+      // Unlike a plain listener, a relay can tell that it is waited for.
+      CatalogRelay relay =
+          new CatalogRelay(
+              () -> {},
+              () -> {
+                awaited.complete(b.catalog().lookup("web"));
+                return delivered;
+              });
+      b.catalog().watchAll(relay);
 
-      a.registry().drainAll().join();
+      CompletableFuture<?> drain = a.registry().drainAll();
+      CompletableFuture.anyOf(awaited, drain).join();
+      assertThat(drain).isNotDone();
+      assertThat(awaited.join().entries().get(0).instance().drainingUntil()).isPresent();
 
-      assertThat(known).isTrue();
+      delivered.complete(null);
+      assertThat(drain).succeedsWithin(PATIENCE);
     }
   }
 

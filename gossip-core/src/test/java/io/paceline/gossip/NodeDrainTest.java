@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,13 +105,15 @@ final class NodeDrainTest {
     GossipNode owner = start(config("owner").leaveTimeout(MINUTE));
     GossipNode peer = peerOf(owner);
     CompletableFuture<MemberStatus> whenDrained = new CompletableFuture<>();
-    peer.catalog()
-        .watchAll(
-            snapshot -> {
-              if (drains(snapshot)) {
-                whenDrained.complete(peer.member("owner").orElseThrow().status());
-              }
-            });
+    // Runs before the peer acknowledges. A plain listener is waited for only half a second.
+    Supplier<CompletableFuture<Void>> beforeAck =
+        () -> {
+          if (drains(peer.catalog().snapshot())) {
+            whenDrained.complete(peer.member("owner").orElseThrow().status());
+          }
+          return CompletableFuture.completedFuture(null);
+        };
+    peer.catalog().watchAll(new CatalogRelay(() -> {}, beforeAck));
 
     owner.close();
 

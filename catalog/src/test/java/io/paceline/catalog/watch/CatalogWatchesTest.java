@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,6 +54,22 @@ class CatalogWatchesTest {
     put(entry("web", "n1", "w1", 80));
     runTasks();
     assertThat(events.get(1)).isEqualTo(Registered.of("web", entry("web", "n1", "w1", 80)));
+  }
+
+  @Test
+  void a_snapshot_is_delivered_when_its_listeners_have_run() {
+    List<Runnable> subscribers =
+        List.of(
+            () -> watches.watch("web", events::add, tasks::add),
+            () -> watches.watchAll(snapshot -> {}, tasks::add));
+    for (Runnable subscribe : subscribers) {
+      subscribe.run();
+      CompletableFuture<Void> delivered = watches.delivered();
+      boolean wasEarly = delivered.isDone();
+      runTasks();
+      assertThat(wasEarly).isFalse();
+      assertThat(delivered).isDone();
+    }
   }
 
   @Test
