@@ -151,12 +151,15 @@ class BuiltInSeedsTest {
       String key = newKey();
       Paceline a = start(Paceline.builder().join("mdns").key(key));
       awaitSize(start(Paceline.builder().join("mdns").key(key)), 2);
+      awaitSize(a, 2);
       Paceline other = start(Paceline.builder().join("mdns").key(newKey()));
 
       assertThat(other.catalog().ready()).succeedsWithin(PATIENCE);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> a.node().metrics().join().toString().contains("UNDECRYPTABLE"));
       assertThat(other.node().members()).hasSize(1);
       assertThat(a.node().members()).hasSize(2);
-      assertThat(a.node().metrics().join().toString()).contains("UNDECRYPTABLE");
     } finally {
       System.setErr(stderr);
     }

@@ -200,6 +200,12 @@ class LoadBalancerTest {
                 "spring.cloud.loadbalancer.clients.weighted.configurations=weighted",
                 "spring.cloud.discovery.client.simple.instances.static[0].uri=http://localhost:2")
             .run();
+    // Loading a client's classes must not use up the five seconds of an ejection.
+    register("first", echoPort());
+    for (SpringClient client : SpringClient.values()) {
+      assertThat(client.post("first", "call")).isEqualTo("call");
+    }
+    attempts.clear();
   }
 
   @AfterAll

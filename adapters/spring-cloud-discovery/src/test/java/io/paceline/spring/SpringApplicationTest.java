@@ -7,7 +7,6 @@ import io.netty.util.Version;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,9 +124,10 @@ class SpringApplicationTest {
     String name = orders.getBean(PacelineLifecycle.class).paceline().node().name();
     orders.close();
     awaitInstances(shop, "orders", 0);
-    Member member =
-        shop.getBean(PacelineLifecycle.class).paceline().node().member(name).orElseThrow();
-    assertThat(member.status()).isEqualTo(MemberStatus.LEFT);
+    var node = shop.getBean(PacelineLifecycle.class).paceline().node();
+    await("the leave, which follows the deregistration")
+        .atMost(PATIENCE)
+        .until(() -> node.member(name).orElseThrow().status() == MemberStatus.LEFT);
   }
 
   private static @Nullable List<ServiceInstance> reactive(ConfigurableApplicationContext context) {
