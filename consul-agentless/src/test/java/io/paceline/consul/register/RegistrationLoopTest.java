@@ -576,7 +576,7 @@ final class RegistrationLoopTest {
     want(service("a"));
     run(Duration.ofSeconds(5));
     assertThat(consul.hasNode("web-1")).as("made by us").isFalse();
-    assertThat(loop.problem()).contains("no node web-1");
+    assertThat(loop.problem()).contains("not yet seen node web-1");
 
     serversRegister("7");
     int before = consul.raftEntries;

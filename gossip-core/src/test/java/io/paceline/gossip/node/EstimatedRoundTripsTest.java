@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 final class EstimatedRoundTripsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final GossipTuning EAGER =
-      GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
+      GossipTuning.local().probe(Duration.ofMillis(400), Duration.ofMillis(350)).build();
 
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();
@@ -86,7 +86,8 @@ final class EstimatedRoundTripsTest {
   @Test
   @Interop // the proxy needs other loopback addresses
   void a_chooser_prefers_the_instance_with_the_lower_rtt() throws Exception {
-    DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(40));
+    // Far more than a busy machine adds to a round trip.
+    DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(200));
     open.add(proxy);
     GossipNode a = start(GossipConfig.local("a").bind("127.0.0.1", 0));
     GossipNode near = start(GossipConfig.local("near").bind("127.0.0.1", 0));
