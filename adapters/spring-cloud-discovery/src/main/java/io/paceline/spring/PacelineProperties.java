@@ -24,7 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     default, the node listens on all addresses if it has a key, and otherwise on 127.0.0.1. The
  *     default port is 7946, or a free port if 7946 is in use.
  * @param advertise Gossip address that peers connect to, as HOST[:PORT]. By default, the address of
- *     paceline.bind.
+ *     paceline.bind, or this host's private address if the node listens on all addresses.
  * @param seeds Where to find other members, in the forms of the agent's option --join. By default,
  *     127.0.0.1:7946, unless paceline.bind is set.
  * @param tags Tags of this member, which all members can read. Together they may have 512 bytes.

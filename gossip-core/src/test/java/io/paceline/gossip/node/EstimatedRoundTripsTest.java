@@ -33,6 +33,13 @@ final class EstimatedRoundTripsTest {
   private static final GossipTuning EAGER =
       GossipTuning.local().probe(Duration.ofMillis(400), Duration.ofMillis(350)).build();
 
+  /**
+   * The far member's own probes would bypass the proxy. No coordinates fit a distance that is long
+   * in one direction and short in the other: all three members would keep moving.
+   */
+  private static final GossipTuning RARE =
+      GossipTuning.local().probe(Duration.ofHours(1), Duration.ofMillis(350)).build();
+
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();
   private final AtomicLong now = new AtomicLong(-5);
@@ -89,13 +96,14 @@ final class EstimatedRoundTripsTest {
     // Far more than a busy machine adds to a round trip.
     DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(200));
     open.add(proxy);
-    GossipNode a = start(GossipConfig.local("a").bind("127.0.0.1", 0));
-    GossipNode near = start(GossipConfig.local("near").bind("127.0.0.1", 0));
+    GossipNode a = start(GossipConfig.local("a").bind("127.0.0.1", 0).tuning(EAGER));
+    GossipNode near = start(GossipConfig.local("near").bind("127.0.0.1", 0).tuning(EAGER));
     GossipNode far =
         start(
             GossipConfig.local("far")
                 .bind(DelayingUdpProxy.END, proxy.port())
-                .advertise(DelayingUdpProxy.BEGIN, proxy.port()));
+                .advertise(DelayingUdpProxy.BEGIN, proxy.port())
+                .tuning(RARE));
     for (GossipNode node : List.of(near, far)) {
       node.join(List.of("127.0.0.1:" + a.address().getPort())).join();
       node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
@@ -143,7 +151,7 @@ final class EstimatedRoundTripsTest {
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.tuning(EAGER).build());
+    GossipNode node = GossipNode.start(config.build());
     open.add(node::shutdown);
     return node;
   }
