@@ -104,10 +104,11 @@ final class EstimatedRoundTripsTest {
                 .bind(DelayingUdpProxy.END, proxy.port())
                 .advertise(DelayingUdpProxy.BEGIN, proxy.port())
                 .tuning(RARE));
-    for (GossipNode node : List.of(near, far)) {
-      node.join(List.of("127.0.0.1:" + a.address().getPort())).join();
-      node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
-    }
+    // If the near member joined first, the far one could end up exactly between the two others,
+    // which is a local minimum of Vivaldi.
+    joinAndRegister(far, a);
+    await().atMost(PATIENCE).until(() -> a.catalog().roundTrips().seconds("far") > 0.1);
+    joinAndRegister(near, a);
     ServiceChooser web =
         a.catalog()
             .chooser("web")
@@ -148,6 +149,11 @@ final class EstimatedRoundTripsTest {
     return Map.of(
         "a", new Coordinate(Vector.of(new double[8]), 1, 0, 0),
         "b", new Coordinate(Vector.of(b), 1, 0, 0));
+  }
+
+  private static void joinAndRegister(GossipNode node, GossipNode seed) {
+    node.join(List.of("127.0.0.1:" + seed.address().getPort())).join();
+    node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
