@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.http.routing.HttpReply;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,7 +28,7 @@ class RejectedRequestsTest {
     "GET, coordinate/node/b, 404, no coordinate",
     "PUT, coordinate/update, 400, Vec must have 8 numbers",
     "PUT, agent/join/127.0.0.1?wan=1, 501, --join-wan",
-    "GET, health/service/web?peer=paris, 501, ?dc=",
+    "GET, health/service/web?peer=dc1, 501, ?dc=",
     "PUT, agent/token/default, 501, ACL",
     "GET, snapshot, 501, servers",
     "GET, peerings, 501, mesh"
@@ -36,5 +37,13 @@ class RejectedRequestsTest {
     HttpReply reply = agent.send(method, "/v1/" + path, "{}").join();
     assertThat(reply.status()).isEqualTo(status);
     assertThat(reply.body().utf8()).contains(reason);
+  }
+
+  @Test
+  void a_peer_that_is_no_datacenter_has_no_nodes_as_in_consul() {
+    assertThat(agent.send("GET", "/v1/catalog/nodes", "").join().body().utf8()).contains("Node");
+    HttpReply reply = agent.send("GET", "/v1/catalog/nodes?peer=elsewhere", "").join();
+    assertThat(reply.status()).isEqualTo(200);
+    assertThat(reply.body().utf8()).isEqualTo("[]");
   }
 }

@@ -50,6 +50,11 @@ public final class CatalogRead {
   /** Of the other datacenters that a failover has considered. */
   private final Freshness others;
 
+  /**
+   * The peered cluster that the read asks for, or empty. As in Consul, an unknown one has no nodes.
+   */
+  private final String peer;
+
   public CatalogRead(HttpCall call, LocalAgent agent) {
     this(call, agent, agent.catalog());
   }
@@ -64,7 +69,10 @@ public final class CatalogRead {
       CatalogSnapshot local,
       Optional<RemoteDatacenter> remote,
       Freshness others) {
-    if (!call.parameter("peer").orElse("").isEmpty()) {
+    this.peer = call.parameter("peer").orElse("");
+    // An empty list would say that a working link is broken.
+    if (!peer.isEmpty()
+        && (Datacenters.isKnown(peer, agent) || !local.remotesFreshness().isCurrent())) {
       throw new HttpProblem(
           501, "Paceline has no cluster peering; read a linked datacenter with ?dc=");
     }
@@ -123,7 +131,8 @@ public final class CatalogRead {
   }
 
   private boolean matches(NodeEntry node) {
-    return call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));
+    return peer.isEmpty()
+        && call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));
   }
 
   private static boolean hasMeta(NodeEntry node, String wanted) {
