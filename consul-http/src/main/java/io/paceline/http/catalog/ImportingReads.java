@@ -106,6 +106,10 @@ public final class ImportingReads {
     if (!call.has("index") || agent.gossip().isEmpty()) {
       return reply;
     }
+    // The service may first be exported just before it is retained. It is then unknown until its
+    // import arrives, which a held query must wait for like a new one.
+    reply =
+        reply.exceptionallyCompose(unknown -> after(agent.services().load(service), call, read));
     // While a query is held, its import must not expire, and the first link may come up.
     Subscription retained = agent.gossip().get().wan().retain(service);
     return retaining(List.of(service), call, reply)

@@ -4,7 +4,9 @@ import static io.paceline.catalog.HealthStatus.CRITICAL;
 import static io.paceline.catalog.HealthStatus.PASSING;
 import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.http.TestAgent;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
@@ -92,6 +94,22 @@ class LinkedReadsTest {
 
     world.remove("dc2", "web");
     assertThat(held.join().body().utf8()).contains("10.0.0.3");
+  }
+
+  @Test
+  void blocking_query_waits_for_an_import_that_begins_while_it_is_held() {
+    world.linkSlowly("dc2").complete(null);
+    String path = "/v1/catalog/service/web?dc=dc2";
+    String index = agent.get(path).headers().get(QueryIndexes.HEADER);
+    CompletableFuture<HttpReply> held = agent.send("GET", path + "&index=" + index, "");
+
+    CompletableFuture<Void> imported = world.linkSlowly("dc2");
+    world.freshness("dc2", Freshness.unknown("waiting for the import"));
+    await().until(() -> held.isDone() || imported.getNumberOfDependents() > 0);
+    world.put("dc2", web(PASSING)).freshness("dc2", Freshness.CURRENT);
+    imported.complete(null);
+
+    assertThat(held.join().body().utf8()).contains("10.0.0.2");
   }
 
   @Test

@@ -114,6 +114,12 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return publish();
   }
 
+  /** Sets the freshness of one datacenter's catalog. */
+  public FakeDatacenters freshness(String datacenter, Freshness value) {
+    builder(datacenter).freshness(value);
+    return publish();
+  }
+
   /** Links a datacenter; imports are pending until the test completes the result. */
   public CompletableFuture<Void> linkSlowly(String datacenter) {
     imports = new CompletableFuture<>();
