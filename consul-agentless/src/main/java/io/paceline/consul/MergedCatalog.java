@@ -69,9 +69,10 @@ import java.util.function.Predicate;
  * <p>A node that Consul has comes from Consul, even if a member has the same name. A member that
  * has registered in Consul is found by both of its names, but listed only by that in Consul.
  *
- * <p>A service is as fresh as the sources that could have it: one of Consul's does not depend on
- * gossip, and every other depends on both. Consul's catalog follows only what is asked for; see
- * {@link ConsulCatalog}. Thread-safe; no method blocks. A dedicated thread merges.
+ * <p>A service is as fresh as the sources that could have it: one of Consul's depends on gossip
+ * only where the two disagree, and every other depends on both. Consul's catalog follows only what
+ * is asked for; see {@link ConsulCatalog}. Thread-safe; no method blocks. A dedicated thread
+ * merges.
  */
 public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private static final Freshness OWNER_UNKNOWN =
@@ -308,10 +309,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     if (!steady && kept.stream().allMatch(critical) && copies.areExpected(service)) {
       return ServiceView.of(service, kept, theirs.freshness().and(NOT_WRITTEN));
     }
+    Freshness freshness = theirs.freshness().and(copies.freshnessOfCorrection(theirs));
     return complete
-        ? theirs
-        : ServiceView.of(
-            theirs.service(), kept, theirs.freshness().and(copies.freshnessOfOmissions(theirs)));
+        ? theirs.withFreshness(freshness)
+        : ServiceView.of(theirs.service(), kept, freshness);
   }
 
   private void forget(String service) {

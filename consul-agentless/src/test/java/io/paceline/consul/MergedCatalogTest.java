@@ -279,6 +279,20 @@ final class MergedCatalogTest {
     }
   }
 
+  @Test
+  void copy_that_stale_gossip_contradicts_is_shown_but_not_as_current() throws IOException {
+    server.put("api", "paceline-peer", 80);
+    merge(Set.of("api"));
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      await().atMost(PATIENCE).until(() -> Objects.requireNonNull(merged).lookup("api").isAbsent());
+
+      node.leave().join();
+
+      awaitPorts("api", 80);
+      assertThat(shown().service("api").freshness().isStale()).isTrue();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(

@@ -9,7 +9,6 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.MirroredInstances;
@@ -49,19 +48,27 @@ public final class MemberCopies {
    * drains like its original is not outdated.
    */
   public Predicate<ServiceEntry> outdated(String service) {
+    Predicate<ServiceEntry> ownerIsGone =
+        copy -> isMember(originOf(copy).member().orElse(""), this::isGone);
+    return gossip.service(service).freshness().isCurrent()
+        ? ownerIsGone.or(withdrawn(service))
+        : ownerIsGone;
+  }
+
+  /**
+   * Accepts the copies whose owner is in gossip, but has no such instance there that takes calls.
+   */
+  private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
     Set<String> serving = identities(originals, MemberCopies::takesCalls);
-    Set<String> healthy =
-        identities(originals, entry -> entry.instance().health() != HealthStatus.CRITICAL);
+    Set<String> healthy = identities(originals, MemberCopies::isHealthy);
     return copy -> {
       Origin origin = originOf(copy);
       String owner = origin.member().orElse("");
-      boolean known =
-          originals.freshness().isCurrent()
-              && gossip.node(owner).isPresent()
-              && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()));
       Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
-      return isMember(owner, this::isGone) || (known && !matching.contains(origin.identity()));
+      return gossip.node(owner).isPresent()
+          && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()))
+          && !matching.contains(origin.identity());
     };
   }
 
@@ -81,20 +88,23 @@ public final class MemberCopies {
   }
 
   /**
-   * How certain the omission of the outdated copies in Consul's view is. A member that has crashed
-   * may yet refute that, so gossip has its services as stale.
+   * How certain the correction of Consul's view is. It depends on gossip if a member has crashed,
+   * because it may yet refute that, and if a healthy copy has no original: while gossip is not
+   * current, such a copy is shown although it may have ended.
    */
-  public Freshness freshnessOfOmissions(ServiceView copies) {
-    boolean crashed =
-        copies.entries().stream()
-            .anyMatch(
-                copy ->
-                    originOf(copy)
-                        .member()
-                        .flatMap(gossip::node)
-                        .filter(NodeEntry::crashed)
-                        .isPresent());
-    return crashed ? gossip.service(copies.service()).freshness() : Freshness.CURRENT;
+  public Freshness freshnessOfCorrection(ServiceView copies) {
+    Freshness originals = gossip.service(copies.service()).freshness();
+    if (originals.isCurrent()) {
+      return originals;
+    }
+    Predicate<ServiceEntry> doubtful = withdrawn(copies.service()).and(MemberCopies::isHealthy);
+    return copies.entries().stream().anyMatch(doubtful.or(this::hasCrashedOwner))
+        ? originals
+        : Freshness.CURRENT;
+  }
+
+  private boolean hasCrashedOwner(ServiceEntry copy) {
+    return originOf(copy).member().flatMap(gossip::node).filter(NodeEntry::crashed).isPresent();
   }
 
   /**
@@ -121,8 +131,11 @@ public final class MemberCopies {
     return member.tags().containsKey(ClusterMember.ACCESS_TAG);
   }
 
+  private static boolean isHealthy(ServiceEntry entry) {
+    return entry.instance().health() != HealthStatus.CRITICAL;
+  }
+
   private static boolean takesCalls(ServiceEntry entry) {
-    ServiceInstance instance = entry.instance();
-    return instance.health() != HealthStatus.CRITICAL && instance.drainingUntil().isEmpty();
+    return isHealthy(entry) && entry.instance().drainingUntil().isEmpty();
   }
 }
