@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,12 +98,6 @@ public final class BroadcastQueue {
     }
     size = queue.size();
     return broadcast;
-  }
-
-  /** Drops the broadcasts whose message passes the filter. */
-  void cancelIf(Predicate<Message> filter) {
-    queue.stream().filter(broadcast -> filter.test(broadcast.message)).toList().forEach(this::drop);
-    size = queue.size();
   }
 
   /** Drops what is queued under a key, if anything is. */

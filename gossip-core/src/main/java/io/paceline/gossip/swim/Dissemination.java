@@ -1,7 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
@@ -53,11 +52,6 @@ final class Dissemination {
   /** Drops the queued broadcast about a member, if there is one. */
   void cancel(String about) {
     queue.cancel(about);
-  }
-
-  /** Drops the queued broadcasts that declare a member dead. */
-  void cancelDeaths() {
-    queue.cancelIf(message -> message instanceof Dead dead && !dead.left());
   }
 
   /** Sends one message, with broadcasts beside it if an alive member has the address. */

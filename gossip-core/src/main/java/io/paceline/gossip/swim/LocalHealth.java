@@ -12,6 +12,7 @@ final class LocalHealth {
   private int score;
   private long messages;
   private long unansweredProbes;
+  private boolean cutOff;
 
   LocalHealth(int multiplierMax) {
     this.scoreMax = multiplierMax - 1;
@@ -26,20 +27,34 @@ final class LocalHealth {
     messages++;
   }
 
-  /** Neither the target nor any of the peers that owed a nack responded in time. */
-  void onProbeUnanswered() {
-    unansweredProbes++;
+  /** The target of a probe has acked, or a peer has sent a nack. */
+  void onProbeAnswered() {
+    cutOff = false;
+  }
+
+  /** Neither the target of a probe nor any other peer responded in time. */
+  void onProbeUnanswered(boolean nackWasDue) {
+    cutOff = true;
+    unansweredProbes += nackWasDue ? 1 : 0;
+  }
+
+  /** Whether the latest probe went unanswered, so that no peer is known to be reachable. */
+  boolean seemsCutOff() {
+    return cutOff;
   }
 
   /**
    * Returns a test for whether, since this call, messages have arrived and yet a probe went
-   * unanswered. Then the local member probably reads its input late. An isolated member receives
-   * nothing.
+   * unanswered. Then the local member probably reads its input late, or was cut off for a part of
+   * that time. A member that is still isolated receives nothing.
+   *
+   * @param withLatestProbe whether the probe before this call counts, too
    */
-  BooleanSupplier watchForLag() {
+  BooleanSupplier watchForLag(boolean withLatestProbe) {
+    boolean wasCutOff = withLatestProbe && cutOff;
     long messagesBefore = messages;
     long unansweredBefore = unansweredProbes;
-    return () -> messages > messagesBefore && unansweredProbes > unansweredBefore;
+    return () -> messages > messagesBefore && (wasCutOff || unansweredProbes > unansweredBefore);
   }
 
   /** 0 is healthy. */

@@ -32,5 +32,7 @@ public enum Mechanism {
   /** ADR 50: a member that lags behind its input repeats a suspicion instead of ending it. */
   LAG_AWARE_SUSPICION,
   /** ADR 97: members watch each other through idle connections, and report crashes. */
-  CRASH_WATCHES
+  CRASH_WATCHES,
+  /** ADR 114: a death without warning waits for a refutation; an isolated member announces none. */
+  REFUTABLE_DEATHS
 }

@@ -216,10 +216,6 @@ final class Membership {
     }
     Alive alive = known == null ? claim : atLeast(known.incarnation(), claim);
     suspicions.drop(alive.node());
-    if (core.clusterSize() == 1) {
-      // This node was probably cut off. Its unsent broadcasts would declare healthy members dead.
-      gossip.cancelDeaths();
-    }
     long sinceNanos =
         known != null && known.state() == SwimState.ALIVE ? known.stateSinceNanos() : nowNanos;
     SwimMember member =
@@ -458,10 +454,17 @@ final class Membership {
     core.delegate.onUpdated(nowNanos, known, member);
   }
 
+  /**
+   * A member that seems to be cut off keeps the verdict to itself (ADR 114). If the broadcast
+   * arrived, the cut would have healed, and peers would take a healthy member for dead.
+   */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
       markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName));
+      if (core.health.seemsCutOff() && core.uses(Mechanism.REFUTABLE_DEATHS)) {
+        gossip.cancel(node);
+      }
     }
   }
 
@@ -483,13 +486,16 @@ final class Membership {
     }
   }
 
-  /** A sender that is null, or no alive or suspect member, gets no reply. */
+  /**
+   * A sender that is null, no member or has left gets no reply. A dead one does: after a partition,
+   * its suspicions run on until it has found out that it counts as dead.
+   */
   private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table.at(sender);
     if (peer != null
         && known.state() == SwimState.ALIVE
         && core.uses(Mechanism.SUSPICION_REMINDERS)
-        && peer.state().isUp()
+        && peer.state() != SwimState.LEFT
         && !core.isLocal(peer.name())
         && staleReplies.tryTake(nowNanos)) {
       core.out.packet(peer.address(), List.of(known.aliveMessage()), false);
@@ -523,11 +529,26 @@ final class Membership {
    * that is older than the latest of them can then revive the member.
    */
   private void applyDead(long nowNanos, SwimMember known, Dead dead) {
-    if (deadOverrides(dead.incarnation(), known)) {
-      markDeadOrLeft(nowNanos, known, dead);
-    } else {
+    if (!deadOverrides(dead.incarnation(), known)) {
       core.table.raiseIncarnation(known, dead.incarnation());
+    } else if (dead.left() || !awaitsRefutation(nowNanos, known, dead)) {
+      markDeadOrLeft(nowNanos, known, dead);
     }
+  }
+
+  /**
+   * A death that comes without warning starts a short suspicion (ADR 114). When a partition heals,
+   * each side still broadcasts that the members of the other are dead.
+   */
+  private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
+    if (!core.uses(Mechanism.REFUTABLE_DEATHS)) {
+      return false;
+    }
+    if (suspectOverrides(dead.incarnation(), known)) {
+      beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
+    }
+    Suspicions.Timer running = suspicions.of(dead.node());
+    return running != null && running.deferVerdict(nowNanos);
   }
 
   private void markDeadOrLeft(long nowNanos, SwimMember known, Dead dead) {

@@ -177,8 +177,10 @@ final class ProbeCycle {
       return;
     }
     core.health.apply(of.healthDelta());
-    if (of.isUnanswered()) {
-      core.health.onProbeUnanswered();
+    if (of.ping.nacks() > 0) {
+      core.health.onProbeAnswered();
+    } else {
+      core.health.onProbeUnanswered(of.nacksExpected > 0);
     }
     core.counters.increment(SwimCounter.PROBES_FAILED);
     core.suspicionHistory.add(of.target.name(), of.failure(nowNanos));
@@ -218,6 +220,7 @@ final class ProbeCycle {
    * An ack over UDP ends the round. After one over TCP it goes on, to find out whether UDP works.
    */
   private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
+    core.health.onProbeAnswered();
     if (from == null) {
       of.tcpAcked = true;
       core.delegate.onAckedOverTcp(nowNanos, of.target);
@@ -270,11 +273,6 @@ final class ProbeCycle {
      */
     int healthDelta() {
       return nacksExpected > 0 ? Math.max(0, nacksExpected - ping.nacks()) : 1;
-    }
-
-    /** Whether a failed round got none of the nacks that were due. */
-    boolean isUnanswered() {
-      return nacksExpected > 0 && ping.nacks() == 0;
     }
 
     /** Which acks are missing, for the history of the suspicion. */

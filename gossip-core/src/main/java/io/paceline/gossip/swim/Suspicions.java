@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Suspicions {
   static final int REMINDERS = 10;
 
-  /** A late confirmation could expire the timer immediately, so time for these is always left. */
+  /**
+   * Time for these is always left: after a late confirmation, and before a peer's verdict counts.
+   */
   private static final int REMINDERS_MIN = 5;
 
   private final SwimCore core;
@@ -46,7 +48,7 @@ final class Suspicions {
   }
 
   void begin(long nowNanos, Suspect suspect) {
-    running.put(suspect.node(), new Timer(nowNanos, suspect));
+    running.put(suspect.node(), new Timer(nowNanos, suspect, core.health.watchForLag(true)));
   }
 
   void drop(String node) {
@@ -63,16 +65,18 @@ final class Suspicions {
     private final int confirmationsExpected;
     private final long minNanos;
     private final long maxNanos;
-    private final BooleanSupplier lagged = core.health.watchForLag();
+    private final BooleanSupplier lagged;
     private final List<String> accusers = new ArrayList<>();
     private DeadlineQueue.Timer expiry;
     private DeadlineQueue.Timer reminder;
     private boolean confirmedOnce;
+    private boolean declaredDead;
 
-    private Timer(long nowNanos, Suspect raised) {
+    private Timer(long nowNanos, Suspect raised, BooleanSupplier lagged) {
       int n = core.clusterSize();
       SwimConfig.Suspicion config = core.config.suspicion();
       this.raised = raised;
+      this.lagged = lagged;
       startNanos = nowNanos;
       confirmationsExpected =
           core.uses(Mechanism.LHA_SUSPICION)
@@ -84,7 +88,8 @@ final class Suspicions {
       maxNanos = config.timeoutMaxMultiplier() * minNanos;
       accusers.add(raised.from());
       expiry = core.timers.at(deadlineNanos(), this::onTimeout);
-      reminder = core.timers.at(firstReminderNanos(), this::onReminderDue);
+      reminder =
+          core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
     }
 
     /** Counts a confirmation; false if it is a duplicate or no more are needed. */
@@ -93,17 +98,35 @@ final class Suspicions {
         return false;
       }
       accusers.add(accuser);
-      cancel();
-      boolean reminds = core.uses(Mechanism.SUSPICION_REMINDERS);
-      long earliestNanos = nowNanos + (reminds ? REMINDERS_MIN * reminderIntervalNanos : 0);
-      long deadlineNanos = deadlineNanos();
-      expiry =
-          core.timers.at(
-              deadlineNanos - earliestNanos < 0 ? earliestNanos : deadlineNanos, this::onTimeout);
-      // A timer in the past would be counted as a stall.
-      long waitNanos = Math.max(0, firstReminderNanos() - nowNanos);
-      reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
+      if (!declaredDead) {
+        boolean reminds = core.uses(Mechanism.SUSPICION_REMINDERS);
+        long leastNanos = reminds ? REMINDERS_MIN * reminderIntervalNanos : 0;
+        expireIn(nowNanos, Math.max(leastNanos, deadlineNanos() - nowNanos));
+      }
       return true;
+    }
+
+    /**
+     * A peer has declared the suspect dead. If the suspect has had no time to refute this
+     * suspicion, it gets that time, and the timer expires after it.
+     *
+     * @return whether the verdict has to wait
+     */
+    boolean deferVerdict(long nowNanos) {
+      long leftNanos = startNanos + REMINDERS_MIN * reminderIntervalNanos - nowNanos;
+      if (leftNanos > 0 && !declaredDead) {
+        declaredDead = true;
+        expireIn(nowNanos, leftNanos);
+      }
+      return leftNanos > 0;
+    }
+
+    private void expireIn(long nowNanos, long leftNanos) {
+      cancel();
+      expiry = core.timers.at(nowNanos + leftNanos, this::onTimeout);
+      // A timer in the past would be counted as a stall.
+      long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
+      reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
     }
 
     /**
@@ -122,14 +145,15 @@ final class Suspicions {
     }
 
     /**
-     * The refutation may be waiting in the input of a lagging member, so it starts over (ADR 50).
-     * That ends at the latest when all peers are suspect, because then no nack is due.
+     * The refutation may be waiting in the input of a lagging member, or may have been lost in a
+     * cut that has just healed. So the suspicion starts over (ADR 50 and 114). That ends at the
+     * latest when all peers are suspect, because then no nack is due.
      */
     private void onTimeout(long nowNanos) {
-      boolean unconfirmed = confirmationsExpected > 0 && confirmations() == 0;
+      boolean unconfirmed = !confirmedOnce && !declaredDead;
       if (lagged.getAsBoolean() && unconfirmed && core.uses(Mechanism.LAG_AWARE_SUSPICION)) {
         drop(raised.node());
-        begin(nowNanos, raised);
+        running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
       } else {
         onExpired.accept(raised.node(), nowNanos);
       }
@@ -167,10 +191,6 @@ final class Suspicions {
     private void cancel() {
       expiry.cancel();
       reminder.cancel();
-    }
-
-    private long firstReminderNanos() {
-      return deadlineNanos() - REMINDERS * reminderIntervalNanos;
     }
 
     private int confirmations() {

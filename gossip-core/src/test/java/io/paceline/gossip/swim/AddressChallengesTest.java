@@ -77,7 +77,7 @@ class AddressChallengesTest {
   @Test
   void a_dead_member_is_alive_elsewhere_only_once_it_acks_there() {
     a.knows("b");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(ELSEWHERE, elsewhere());
     a.pass(500);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);

@@ -82,7 +82,7 @@ class DisseminationTest {
   @Test
   void gossip_goes_to_recently_dead_members_but_not_to_left_ones() {
     a.knows("b", "c");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, new Dead(1, "c", "c"));
     a.pass(2_000);
     assertThat(a.out.messagesTo(B, Dead.class)).contains(new Dead(1, "b", "a"));
@@ -94,7 +94,7 @@ class DisseminationTest {
   void a_suspect_or_dead_member_receives_only_its_own_state() {
     a.knows("b", "c", "d");
     a.receive(B, new Suspect(1, "c", "b"));
-    a.receive(B, new Dead(1, "d", "b"));
+    a.learnsOfDeath(1, "d");
     for (int i = 0; i < 20; i++) {
       a.receive(B, alive(1, "m" + i));
       a.receive(B, new IndirectPing(i, D, "d", false, "b", B));
@@ -131,8 +131,8 @@ class DisseminationTest {
   @Test
   void gossip_to_dead_members_does_not_count_as_a_transmission() {
     a.knows("b", "c", "d");
-    a.receive(B, new Dead(1, "c", "b"));
-    a.receive(B, new Dead(1, "d", "b"));
+    a.learnsOfDeath(1, "c");
+    a.learnsOfDeath(1, "d");
     a.receive(B, alive(7, "e"));
     a.passAcking(10_000);
     assertThat(a.out.messagesTo(B, Alive.class)).contains(alive(7, "e"));

@@ -28,6 +28,7 @@ class FormerMembersTest {
       a.receive(B, alive(1, name));
       a.receive(B, new Dead(1, name, by.isEmpty() ? name : by));
     }
+    a.passAcking(1_000); // their time to refute
   }
 
   @Test

@@ -53,7 +53,7 @@ class IncarnationTest {
   void a_go_member_can_refute_the_highest_accepted_suspicion() {
     TestEngine peer = new TestEngine();
     peer.knows("b");
-    peer.receive(C, new Dead(0xffff_fffdL, "b", "c"));
+    peer.learnsOfDeath(0xffff_fffdL, "b");
     assertThat(peer.stateOf("b")).isEqualTo(SwimState.DEAD);
     peer.receive(B, alive(0xffff_fffeL, "b"));
     peer.ackLastPingTo("b");
@@ -139,7 +139,7 @@ class IncarnationTest {
   @Test
   void messages_about_a_dead_member_still_count_against_a_stale_alive() {
     a.knows("b", "d");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, new Dead(3, "b", "c"));
     a.receive(C, alive(2, "b"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
@@ -149,7 +149,7 @@ class IncarnationTest {
     a.receive(B, alive(7, "b"));
     a.ackLastPingTo("b");
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
-    assertThat(a.delegate.callbacks).containsExactly("down b DEAD", "joined b");
+    assertThat(a.delegate.callbacks).containsExactly("joined b");
   }
 
   @Test
@@ -180,7 +180,7 @@ class IncarnationTest {
   void an_older_message_never_lowers_the_incarnation() {
     a.knows("b");
     a.receive(B, alive(5, "b"));
-    a.receive(C, new Dead(9, "b", "c"));
+    a.learnsOfDeath(9, "b");
     a.receive(C, new Dead(7, "b", "c"));
     a.receive(C, alive(8, "b"));
     assertThat(a.member("b").incarnation()).isEqualTo(9);
@@ -189,13 +189,13 @@ class IncarnationTest {
   @Test
   void a_stale_alive_does_not_resurrect_a_dead_member() {
     a.knows("b");
-    a.receive(C, new Dead(6, "b", "c"));
+    a.learnsOfDeath(6, "b");
     a.receive(C, alive(5, "b"));
     a.receive(C, alive(6, "b"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
     a.receive(B, alive(7, "b"));
     a.ackLastPingTo("b");
-    assertThat(a.delegate.callbacks).containsExactly("down b DEAD", "joined b");
+    assertThat(a.delegate.callbacks).containsExactly("joined b");
   }
 
   /** It restarted at incarnation 1. When it learns of incarnation 5, it refutes with 6. */
@@ -210,7 +210,7 @@ class IncarnationTest {
     a.pass(200);
     assertThat(a.out.messagesTo(ELSEWHERE, Alive.class))
         .contains(new Alive(5, "b", ELSEWHERE, Bytes.EMPTY, Versions.SERF));
-    a.receive(C, new Dead(4, "b", "c"));
+    a.learnsOfDeath(4, "b");
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 

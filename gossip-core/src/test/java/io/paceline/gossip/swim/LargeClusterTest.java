@@ -82,7 +82,7 @@ class LargeClusterTest {
   void a_dead_member_returns_without_a_ping_only_if_a_peer_forwards_it() {
     join(200);
     engine.knows("c").delegate.verifying.addAll(List.of("m1", "c"));
-    engine.receive(address(1), new Dead(1, "c", "m1"));
+    engine.learnsOfDeath(1, "c");
     engine.receive(TestEngine.C, TestEngine.alive(2, "c"));
     assertThat(engine.stateOf("c")).isEqualTo(SwimState.DEAD);
     engine.receive(address(1), TestEngine.alive(2, "c"));

@@ -143,16 +143,17 @@ class MembershipTest {
     a.knows("b", "c");
     a.receive(B, new Dead(1, "b", "b"));
     a.receive(B, new Dead(1, "c", "b"));
-    assertThat(a.delegate.callbacks).containsExactly("down b LEFT", "down c DEAD");
+    a.passAcking(1_000);
+    assertThat(a.delegate.callbacks).containsSubsequence("down b LEFT", "down c DEAD");
   }
 
   @Test
   void a_dead_member_is_not_declared_dead_again() {
     a.knows("b");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, new Dead(3, "b", "c"));
     a.receive(C, new Suspect(3, "b", "c"));
-    assertThat(a.delegate.callbacks).containsExactly("down b DEAD");
+    assertThat(a.delegate.callbacks).isEmpty();
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
   }
 
@@ -161,6 +162,7 @@ class MembershipTest {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(D, new Suspect(1, "b", "d"));
+    a.passAcking(1_000);
     a.receive(D, new Dead(1, "b", "d"));
     assertThat(a.swim.suspicionHistory("b"))
         .extracting(SuspicionRecord::kind, SuspicionRecord::by)
@@ -249,7 +251,7 @@ class MembershipTest {
   @Test
   void a_member_that_was_declared_dead_is_alive_again_only_after_it_acked_a_ping() {
     a.knows("b", "c");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, alive(2, "b"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
     a.ack(a.out.messagesTo(B, Ping.class).get(0));
@@ -259,7 +261,7 @@ class MembershipTest {
   @Test
   void a_member_that_was_declared_dead_and_acks_no_ping_stays_dead() {
     a.knows("b", "c");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, alive(2, "b"));
     a.pass(5_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);

@@ -179,7 +179,7 @@ class ProbeTargetTest {
   @Test
   void dead_and_left_members_are_not_probed_and_are_forgotten_after_a_while() {
     a.knows("b");
-    a.receive(C, new io.paceline.gossip.message.Message.Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.pass(29_000);
     assertThat(a.out.messages(Ping.class)).isEmpty();
     assertThat(a.swim.member("b")).isNotNull();

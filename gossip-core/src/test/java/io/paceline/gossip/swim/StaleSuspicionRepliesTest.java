@@ -41,6 +41,14 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
+  void a_peer_that_was_declared_dead_during_a_partition_receives_the_refutation_too() {
+    a.knows("b", "c");
+    a.learnsOfDeath(1, "c");
+    a.receive(C, new Suspect(1, "a", "c"));
+    assertThat(a.out.messagesTo(C, Alive.class)).containsExactly(alive(2, "a"));
+  }
+
+  @Test
   void a_non_member_gets_no_reply() {
     a.knows("b");
     a.receive(B, alive(7, "b"));

@@ -1,6 +1,8 @@
 package io.paceline.gossip.swim;
 
+import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.C;
+import static io.paceline.gossip.swim.TestEngine.D;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -118,6 +120,71 @@ class SuspicionTimerTest {
     a.receive(C, new Suspect(1, "b", "d"));
     a.passAcking(100);
     assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
+  }
+
+  // ---- after a cut (ADR 114) ----
+
+  @Test
+  void a_death_without_warning_counts_after_a_second_in_which_the_member_is_told_of_it() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.passAcking(900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    assertThat(a.out.messagesTo(B, Suspect.class)).isNotEmpty();
+    assertThat(a.out.messages(Dead.class)).isEmpty();
+    a.passAcking(100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_member_that_refutes_such_a_death_is_never_down() {
+    a.knows("b", "c");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.receive(B, alive(2, "b"));
+    a.passAcking(5_000);
+    assertThat(a.delegate.callbacks).contains("updated b ALIVE").doesNotContain("down b DEAD");
+  }
+
+  @Test
+  void confirmations_do_not_delay_such_a_death() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Dead(1, "b", "c"));
+    a.receive(D, new Suspect(1, "b", "d"));
+    a.passAcking(1_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void the_death_of_a_member_that_had_time_to_refute_counts_at_once() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(1_000);
+    a.receive(C, new Dead(1, "b", "c"));
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_member_whose_probes_go_unanswered_does_not_broadcast_a_death() {
+    suspectAndMissAProbe();
+    a.pass(21_400);
+    a.receive(C, alive(9, "c")); // at least one peer gets broadcasts
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.pass(2_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+    assertThat(a.out.messagesTo(C, Dead.class)).isEmpty();
+  }
+
+  @Test
+  void a_suspicion_that_was_raised_during_a_cut_is_repeated_once_after_it() {
+    a.knows("b", "c");
+    String suspect = a.passUntilPing().node();
+    a.pass(1_000 + 3_900);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.SUSPECT);
+    a.receive(C, alive(1, "c"));
+    a.passAcking(4_000);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf(suspect)).isEqualTo(SwimState.DEAD);
   }
 
   /** The suspicion is the local member's own, so that its probes do not confirm it. */

@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
@@ -114,6 +115,14 @@ final class TestEngine {
         && out.packets.get(sent).parts().get(0) instanceof Ping ping) {
       swim.onMessage(nowNanos, out.packets.remove(sent).to(), new Ack(ping.seqNo(), Bytes.EMPTY));
     }
+  }
+
+  /** A peer declares a member dead, which does not refute it. Forgets what was said meanwhile. */
+  void learnsOfDeath(long incarnation, String name) {
+    receive(address("z"), new Dead(incarnation, name, "z"));
+    passAcking(1_000);
+    out.clear();
+    delegate.callbacks.clear();
   }
 
   /** Lets time pass, running every deadline at its own time. */

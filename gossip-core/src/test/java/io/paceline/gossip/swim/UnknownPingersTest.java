@@ -93,7 +93,7 @@ class UnknownPingersTest {
   @Test
   void a_dead_pinger_is_notified_and_can_refute() {
     a.knows("x");
-    a.receive(B, new Dead(3, "x", "b"));
+    a.learnsOfDeath(3, "x");
     a.passAcking(BROADCAST_MILLIS);
     a.out.clear();
     probedBy("x");
@@ -118,7 +118,7 @@ class UnknownPingersTest {
   @Test
   void other_senders_are_not_notified_and_notifications_are_rate_limited() {
     a.knows("x");
-    a.receive(B, new Dead(3, "x", "b"));
+    a.learnsOfDeath(3, "x");
     a.passAcking(BROADCAST_MILLIS);
     a.out.clear();
     a.receive(address("z"), new Ping(7, "a", "x", X));

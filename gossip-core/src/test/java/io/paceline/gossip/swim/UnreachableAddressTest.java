@@ -1,12 +1,10 @@
 package io.paceline.gossip.swim;
 
 import static io.paceline.gossip.swim.TestEngine.B;
-import static io.paceline.gossip.swim.TestEngine.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message.Ack;
-import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +26,7 @@ class UnreachableAddressTest {
 
   @Test
   void a_dead_member_is_notified_of_its_observed_address() {
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     assertThat(acksAfterPingFrom(OUTSIDE)).extracting(Ack::seen).containsExactly(OUTSIDE);
   }
 
@@ -46,7 +44,7 @@ class UnreachableAddressTest {
 
   @Test
   void a_member_that_sends_from_its_advertised_address_is_not_notified() {
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     assertThat(acksAfterPingFrom(B)).extracting(Ack::seen).containsOnlyNulls();
   }
 

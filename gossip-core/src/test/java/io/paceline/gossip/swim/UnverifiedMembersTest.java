@@ -254,7 +254,7 @@ class UnverifiedMembersTest {
   @Test
   void a_member_that_returns_at_another_address_must_ack_there() {
     letIn("b");
-    a.receive(C, new Dead(1, "b", "c"));
+    a.learnsOfDeath(1, "b");
     a.receive(C, claim("b", NOWHERE));
     a.pass(500); // no ack from the old address
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);

@@ -153,6 +153,23 @@ class CatalogFreshnessTest {
     await(new Agreement(simulation)::holds, ofMinutes(3));
   }
 
+  /** The cuts end at about the time at which the smaller side declares its first peer dead. */
+  @ParameterizedTest
+  @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
+  void the_majority_never_denies_its_own_services_when_a_cut_heals(
+      int size, int cutOff, int seconds) {
+    for (int step = 0; step < 20; step++) {
+      simulation = new Simulation(step, SimulationOptions.lan());
+      List<VirtualNode> all = cluster(size);
+      List<VirtualNode> majority = all.subList(0, size - cutOff);
+      neverDenies(cutOff == 1 ? all : majority, majority);
+      simulation.split(List.of(majority, all.subList(size - cutOff, size)));
+      simulation.run(ofSeconds(seconds).plusMillis(100L * step));
+      simulation.heal();
+      simulation.run(ofSeconds(10));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"2, 1", "3, 1", "5, 2"})
   void the_services_of_a_crashed_minority_or_only_peer_are_absent(int size, int crashed) {
