@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
  *       server may be behind. So is a first result that follows a failure: a server that has just
  *       restarted knows a leader before it has applied its log.
+ *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
+ *       empty during a failure. The result is then stale until the owners could register again.
  *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
  *       network path: the wait of all queries shrinks to 0.8 of that, but not below 10 s.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
@@ -78,6 +80,7 @@ final class BlockingQuery {
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
+  private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
 
@@ -162,7 +165,8 @@ final class BlockingQuery {
     if (doubtful) {
       return false;
     }
-    if (confirmed && foundIndex < entriesIndex) { // the leader itself has gone back
+    boolean emptiedUnseen = failure != null && entries != null && changed && found.isEmpty();
+    if (confirmed && (foundIndex < entriesIndex || emptiedUnseen)) {
       dataLostAt = OptionalLong.of(nowNanos);
     }
     // A server fills in the headers before it blocks, and again only after a change.
@@ -208,14 +212,20 @@ final class BlockingQuery {
   /**
    * A probe says how current the result is only while the query follows the probed server.
    *
-   * @return whether the request must be sent again, because a probe was missed. After a cut, TCP
-   *     may hold back a response for as long again as the cut has lasted
+   * <p>A silent query proves nothing in two cases. A probe was missed: after a cut, TCP may hold
+   * back a response for as long again as the cut has lasted. Or the server's index has gone back,
+   * perhaps between two requests: the query then waits for an index that is far in the future.
+   *
+   * @return whether the request must be sent again
    */
   synchronized boolean onProbe(LeaderContact probed) {
+    boolean wentBack = lastProbe != null && probed.hasGoneBack(lastProbe);
+    lastProbe = probed;
     if (contact == null || !contact.server().equals(probed.server()) || isFailing() || doubtful) {
       return false;
     }
-    if (probed.atNanos() - contact.atNanos() > 2 * ServerMonitor.interval(maxStale).toNanos()) {
+    long gapNanos = probed.atNanos() - contact.atNanos();
+    if (wentBack || gapNanos > 2 * ServerMonitor.interval(maxStale).toNanos()) {
       failure = Kind.UNREACHABLE;
       index = ConsulIndex.START;
       return true;
@@ -242,7 +252,7 @@ final class BlockingQuery {
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, reason);
     return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
-        ? freshness.and(Freshness.stale(dataLostAt.getAsLong(), "Consul has lost data"))
+        ? freshness.and(Freshness.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
         : freshness;
   }
 

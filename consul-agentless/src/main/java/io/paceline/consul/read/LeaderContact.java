@@ -10,8 +10,10 @@ import java.time.Duration;
  * How far a server was behind the leader at one moment.
  *
  * @param lag the time since it had heard from a leader (Consul: {@code X-Consul-LastContact})
+ * @param index that of the response, or 0 (Consul: {@code X-Consul-Index})
  */
-record LeaderContact(ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag) {
+record LeaderContact(
+    ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag, long index) {
   static final String NO_RESPONSE = "no response from Consul";
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -29,7 +31,8 @@ record LeaderContact(ConsulAddress server, long atNanos, boolean leaderKnown, Du
         server,
         atNanos,
         consistency != ReadConsistency.STALE || headers.knownLeader().orElse(true),
-        Duration.ofMillis(Math.min(headers.lastContactMillis().orElse(0), LAG_MILLIS_MAX)));
+        Duration.ofMillis(Math.min(headers.lastContactMillis().orElse(0), LAG_MILLIS_MAX)),
+        headers.index().orElse(0));
   }
 
   /**
@@ -45,6 +48,13 @@ record LeaderContact(ConsulAddress server, long atNanos, boolean leaderKnown, Du
     // In whole seconds: each probe gives a slightly different time, and would replace every view.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
     return Freshness.stale(since, leaderKnown ? silence : "Consul has no leader");
+  }
+
+  /**
+   * Whether the server has lost its data or restarted since an earlier response to the same read.
+   */
+  boolean hasGoneBack(LeaderContact earlier) {
+    return server.equals(earlier.server) && index < earlier.index;
   }
 
   boolean isWithin(Duration lagMax) {

@@ -85,7 +85,12 @@ final class BlockingQueryTest {
   }
 
   private boolean probe(ConsulAddress server, boolean leaderKnown) {
-    return web.onProbe(new LeaderContact(server, clock.getAsLong(), leaderKnown, Duration.ZERO));
+    return probe(server, leaderKnown, 40);
+  }
+
+  private boolean probe(ConsulAddress server, boolean leaderKnown, long index) {
+    return web.onProbe(
+        new LeaderContact(server, clock.getAsLong(), leaderKnown, Duration.ZERO, index));
   }
 
   @BeforeEach
@@ -153,9 +158,42 @@ final class BlockingQueryTest {
     answer(index(7), List.of());
     ask(A);
     answer(index(7), List.of());
-    assertThat(freshness().reason()).isEqualTo("Consul has lost data");
+    assertThat(freshness().reason()).isEqualTo("Consul may have lost data");
     clock.advance(Duration.ofSeconds(20));
     assertThat(freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void query_starts_over_if_its_server_loses_its_data_between_two_requests()
+      throws ConsulException {
+    answer(index(42), ONE);
+    assertThat(probe(A, true, 40)).isFalse();
+    assertThat(ask(A).target()).contains("index=42");
+
+    assertThat(probe(A, true, 9)).as("the request is sent again").isTrue();
+    assertThat(ask(A).target()).doesNotContain("index");
+    answer(index(9), ONE);
+    assertThat(probe(A, true, 9)).isFalse();
+  }
+
+  @Test
+  void lower_index_of_another_server_is_no_loss() throws ConsulException {
+    probe(B, true, 50);
+    answer(index(42), ONE);
+    assertThat(probe(A, true, 40)).isFalse();
+  }
+
+  /** The index of a new cluster soon passes that of a service that was registered early. */
+  @Test
+  void list_that_became_empty_during_a_failure_is_stale_even_with_a_higher_index()
+      throws ConsulException {
+    answer(index(12), ONE);
+    failAfter(Duration.ZERO, broken());
+    for (int i = 0; i < 2; i++) {
+      ask(A);
+      answer(index(15), List.of());
+    }
+    assertThat(freshness().reason()).isEqualTo("Consul may have lost data");
   }
 
   @Test
