@@ -89,18 +89,19 @@ public final class MemberCopies {
 
   /**
    * How certain the correction of Consul's view is. It depends on gossip if a member has crashed,
-   * because it may yet refute that, and if a healthy copy has no original: while gossip is not
-   * current, such a copy is shown although it may have ended.
+   * because it may yet refute that, and if a healthy copy has no original: while gossip is stale,
+   * such a copy is shown although it may have ended (ADR 115).
    */
   public Freshness freshnessOfCorrection(ServiceView copies) {
     Freshness originals = gossip.service(copies.service()).freshness();
     if (originals.isCurrent()) {
       return originals;
     }
-    Predicate<ServiceEntry> doubtful = withdrawn(copies.service()).and(MemberCopies::isHealthy);
-    return copies.entries().stream().anyMatch(doubtful.or(this::hasCrashedOwner))
-        ? originals
-        : Freshness.CURRENT;
+    Predicate<ServiceEntry> doubtful = this::hasCrashedOwner;
+    if (originals.isStale()) { // if it is unknown, the originals may not have arrived yet
+      doubtful = doubtful.or(withdrawn(copies.service()).and(MemberCopies::isHealthy));
+    }
+    return copies.entries().stream().anyMatch(doubtful) ? originals : Freshness.CURRENT;
   }
 
   private boolean hasCrashedOwner(ServiceEntry copy) {
