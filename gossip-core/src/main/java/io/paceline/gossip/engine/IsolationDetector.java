@@ -74,7 +74,7 @@ final class IsolationDetector {
     dead.put(peer, nowNanos);
   }
 
-  /** A peer has left, was forced to leave, or was reaped: it is not lost. */
+  /** This member has not lost the peer: it has left or was reaped, or others found it dead. */
   void forget(String peer) {
     suspects.remove(peer);
     dead.remove(peer);

@@ -478,6 +478,11 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public void onDeathReported(SwimMember member) {
+      isolation.forget(member.name()); // the report shows that there is contact
+    }
+
+    @Override
     public void onDown(long nowNanos, SwimMember member) {
       trackState(nowNanos, member); // first, because the Serf layer may know that it left
       serf.onDown(nowNanos, member);

@@ -383,6 +383,9 @@ final class Membership {
       local.refute(nowNanos, suspect.incarnation(), suspect.from(), "suspect");
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
     }
+    if (core.isLocal(suspect.node())) {
+      replyToDeadAccuser(nowNanos, sender, suspect);
+    }
   }
 
   /**
@@ -456,7 +459,7 @@ final class Membership {
 
   /**
    * A member that seems to be cut off keeps the verdict to itself (ADR 114). If the broadcast
-   * arrived, the cut would have healed, and peers would take a healthy member for dead.
+   * arrived, the cut would have healed, and peers would declare a healthy member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
@@ -486,16 +489,28 @@ final class Membership {
     }
   }
 
-  /**
-   * A sender that is null, no member or has left gets no reply. A dead one does: after a partition,
-   * its suspicions run on until it has found out that it counts as dead.
-   */
+  /** A sender that is null, or no alive or suspect member, gets no reply. */
   private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table.at(sender);
-    if (peer != null
-        && known.state() == SwimState.ALIVE
+    if (peer != null && peer.state().isUp()) {
+      sendEntry(nowNanos, peer, known);
+    }
+  }
+
+  /**
+   * After a partition, a peer's suspicions run on until it finds out that it was declared dead. It
+   * has to name itself, because its address may now belong to another cluster (ADR 20).
+   */
+  private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
+    SwimMember peer = core.table.get(suspect.from());
+    if (peer != null && peer.state() == SwimState.DEAD && peer.address().equals(sender)) {
+      sendEntry(nowNanos, peer, local.member());
+    }
+  }
+
+  private void sendEntry(long nowNanos, SwimMember peer, SwimMember known) {
+    if (known.state() == SwimState.ALIVE
         && core.uses(Mechanism.SUSPICION_REMINDERS)
-        && peer.state() != SwimState.LEFT
         && !core.isLocal(peer.name())
         && staleReplies.tryTake(nowNanos)) {
       core.out.packet(peer.address(), List.of(known.aliveMessage()), false);
@@ -546,6 +561,9 @@ final class Membership {
     }
     if (suspectOverrides(dead.incarnation(), known)) {
       beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
+      if (known.state() == SwimState.ALIVE) {
+        core.delegate.onDeathReported(known);
+      }
     }
     Suspicions.Timer running = suspicions.of(dead.node());
     return running != null && running.deferVerdict(nowNanos);

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Suspicions {
   static final int REMINDERS = 10;
 
-  /**
-   * Time for these is always left: after a late confirmation, and before a peer's verdict counts.
-   */
+  /** A suspect gets time for this many, also after a late confirmation or a peer's verdict. */
   private static final int REMINDERS_MIN = 5;
 
   private final SwimCore core;

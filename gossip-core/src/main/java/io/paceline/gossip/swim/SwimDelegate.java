@@ -43,6 +43,9 @@ public interface SwimDelegate {
   /** A second member independently confirmed a suspicion. Called once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
 
+  /** The suspicion that has just begun is a peer's report of a death, which counts shortly. */
+  default void onDeathReported(SwimMember member) {}
+
   /** A member is dead or has left; its state tells which. */
   void onDown(long nowNanos, SwimMember member);
 

@@ -8,8 +8,10 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.message.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Whole engines together: what a user of three nodes sees. */
@@ -25,6 +27,20 @@ class LayeredEngineTest {
     assertThat(a.engine.members()).extracting(Member::name).containsExactly("a", "b", "c");
     assertThat(b.engine.members().get(2).tags())
         .containsOnly(Map.entry("role", "c"), Map.entry("pl", "1"));
+  }
+
+  @Test
+  void a_death_that_a_peer_reports_is_no_sign_of_isolation_even_if_few_others_are_heard() {
+    EngineNet.Node a = net.start("a");
+    List<EngineNet.Node> peers =
+        IntStream.range(0, 8).mapToObj(i -> net.start("n" + i, "a")).toList();
+    net.run(10);
+    peers.forEach(net::crash);
+
+    a.receive(peers.get(0).address, new Message.Dead(9, "n1", "n0"));
+
+    net.until(() -> a.sees("n1") == MemberStatus.FAILED, 2);
+    assertThat(a.engine.catalog().freshness().isCurrent()).isTrue();
   }
 
   @Test

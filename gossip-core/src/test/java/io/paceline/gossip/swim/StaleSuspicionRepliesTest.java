@@ -48,6 +48,17 @@ class StaleSuspicionRepliesTest {
     assertThat(a.out.messagesTo(C, Alive.class)).containsExactly(alive(2, "a"));
   }
 
+  /** Its address may have been given to a member of another cluster. */
+  @Test
+  void the_address_of_a_dead_peer_gets_no_other_reply() {
+    a.knows("b", "c");
+    a.receive(B, alive(7, "b"));
+    a.learnsOfDeath(1, "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "a", "stranger"));
+    assertThat(a.out.messagesTo(C, Alive.class)).isEmpty();
+  }
+
   @Test
   void a_non_member_gets_no_reply() {
     a.knows("b");

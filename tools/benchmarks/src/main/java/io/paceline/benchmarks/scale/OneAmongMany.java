@@ -92,7 +92,7 @@ public final class OneAmongMany {
     long alive = 0;
     for (int second = 1; second <= seconds; second++) {
       standIns.ping(NAME);
-      if (churn && second % CHURN_SECONDS == 1) {
+      if (churn && second % CHURN_SECONDS == 1 && second < seconds) { // a death takes a second
         standIns.replaceOne();
       }
       standIns.serveUntil(start + second * SECOND_NANOS);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first node to declare an incarnation dead must have suspected it for at least the minimum
- * suspicion timeout, by its own clock. Other nodes may accept that declaration immediately. A
- * member is reported as left only if it was ordered to leave.
+ * suspicion timeout, by its own clock. Other nodes may accept that declaration sooner. A member is
+ * reported as left only if it was ordered to leave.
  */
 public final class DeathNeedsSuspicion implements Checker {
   private record Verdict(String member, long incarnation) {}
