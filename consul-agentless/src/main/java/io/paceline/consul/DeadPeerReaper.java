@@ -61,7 +61,13 @@ public final class DeadPeerReaper implements AutoCloseable {
   private DeadPeerReaper(ServerGroup servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
     this.loop =
-        new ReaperLoop(servers, config, cluster.localName(), cluster.members(), servers.nanoTime());
+        new ReaperLoop(
+            servers,
+            config,
+            cluster.localName(),
+            cluster.members(),
+            () -> cluster.catalog().snapshot().freshness().isCurrent(),
+            servers.nanoTime());
     this.membership = cluster.listen(this::onMembership, SharedThreads.EXECUTOR);
   }
 

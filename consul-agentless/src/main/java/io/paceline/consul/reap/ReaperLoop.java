@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Gossip has reported the member as failed or left, and the node has not been registered
- *       again since. This takes seconds: five members act in turn, 3 s apart.
+ *       again since. This takes seconds: five members act in turn, 3 s apart. A member waits while
+ *       its own view is not current, because it may be the one that was cut off.
  *   <li>The node has no session. This needs no history, so it covers every other case: missed
  *       events, a mass failure, a member that this one never knew. A process that runs outside this
  *       cluster, or is cut off from it, renews its session and is not touched.
@@ -89,6 +91,7 @@ public final class ReaperLoop {
   private final ServerGroup servers;
   private final ReaperConfig config;
   private final String self;
+  private final BooleanSupplier gossipIsCurrent;
   private final MassFailureGuard guard = new MassFailureGuard();
 
   private final Map<String, ClusterMember> members = new TreeMap<>();
@@ -103,10 +106,12 @@ public final class ReaperLoop {
       ReaperConfig config,
       String self,
       List<ClusterMember> members,
+      BooleanSupplier gossipIsCurrent,
       long nowNanos) {
     this.servers = servers;
     this.config = config;
     this.self = self;
+    this.gossipIsCurrent = gossipIsCurrent;
     this.sweptAt = nowNanos; // the first interval leaves time to join the cluster
     this.inspectedAt = nowNanos - INSPECTION_GAP;
     members.forEach(member -> this.members.put(member.name(), member));
@@ -234,6 +239,10 @@ public final class ReaperLoop {
               + " Consul only if its session ends",
           orphan.member);
       orphan.report = Report.NONE;
+    }
+    if (orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean()) {
+      orphan.inspectAt = now + SECOND;
+      return;
     }
     if (orphan.report == Report.NONE && PeerRecord.hasSession(servers, config, orphan.member)) {
       orphans.remove(orphan.member); // the next sweep finds it again

@@ -37,6 +37,7 @@ final class ReaperLoopTest {
   private final List<String> silent = new ArrayList<>();
 
   private final List<ClusterMember> members = new ArrayList<>();
+  private boolean gossipIsCurrent = true;
 
   /** The servers are older than 1.20: the end of a session changes no check. */
   ReaperLoopTest() {
@@ -60,7 +61,13 @@ final class ReaperLoopTest {
   }
 
   private ReaperLoop reaper(String name, List<ClusterMember> known) {
-    return new ReaperLoop(consul.servers(name.hashCode()), CONFIG, name, known, clock.getAsLong());
+    return new ReaperLoop(
+        consul.servers(name.hashCode()),
+        CONFIG,
+        name,
+        known,
+        () -> gossipIsCurrent,
+        clock.getAsLong());
   }
 
   private static ClusterMember member(String name, Status status) {
@@ -114,6 +121,21 @@ final class ReaperLoopTest {
 
   private int marked() {
     return reapers.values().stream().mapToInt(ReaperLoop::marked).sum();
+  }
+
+  @Test
+  void member_that_was_cut_off_marks_no_peer_before_it_has_caught_up() {
+    gossipIsCurrent = false;
+    declareDead("m3");
+    kill("m4");
+    run(Duration.ofSeconds(20));
+    assertThat(marked()).isZero();
+
+    declareAlive("m3");
+    gossipIsCurrent = true;
+    run(Duration.ofSeconds(20));
+    assertThat(marked()).isEqualTo(1);
+    assertThat(liveness("m4")).isEqualTo("critical");
   }
 
   @Test
