@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
  *       an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
- *       server may be behind. So is a first result that follows a failure: a server that has just
- *       restarted knows a leader before it has applied its log.
+ *       server may be behind. So is the first result with a leader if it follows a failure, even of
+ *       another request: a server that has just restarted knows a leader before it has applied its
+ *       log.
  *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
  *       empty during a failure. The result is then stale until the owners could register again.
  *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
@@ -80,6 +81,8 @@ final class BlockingQuery {
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
+  private boolean hadLeader; // whether a result came from a server that knew a leader
+  private boolean serversFailed;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
@@ -133,6 +136,11 @@ final class BlockingQuery {
     return ConsulRequest.blockingDeadline(config, Duration.ofMillis(waitMillis.get()));
   }
 
+  /** Other requests have failed recently, so a server may have just restarted. */
+  synchronized void onServersFailed() {
+    serversFailed = true;
+  }
+
   /** Whether the next request has to confirm the last response. */
   synchronized boolean isDoubtful() {
     return doubtful;
@@ -154,11 +162,11 @@ final class BlockingQuery {
     boolean confirmed = doubtful;
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
+    boolean knowsLeader = headers.knownLeader().orElse(false);
+    boolean mayBeReplaying = knowsLeader && !hadLeader && (failure != null || serversFailed);
     boolean mayBeBehind =
-        entries == null
-            ? failure != null && headers.knownLeader().orElse(false)
-            : changed && (found.isEmpty() || foundIndex < entriesIndex);
-    doubtful = !confirmed && mayBeBehind;
+        entries != null && changed && (found.isEmpty() || foundIndex < entriesIndex);
+    doubtful = !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }
@@ -172,6 +180,7 @@ final class BlockingQuery {
     // A server fills in the headers before it blocks, and again only after a change.
     long sampledAt = blocking && foundIndex == entriesIndex ? askedAt : nowNanos;
     observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
+    hadLeader |= knowsLeader;
     failure = null;
     lastCutNanos = blocking ? 0 : lastCutNanos;
     backoff.reset();

@@ -119,6 +119,9 @@ final class QueryFollower implements AutoCloseable {
   }
 
   private synchronized void onResult(CatalogPart.Result found) throws ConsulException {
+    if (context.monitor().hasFailedRecently()) {
+      query.onServersFailed();
+    }
     query.onAnswer(now(), found.headers(), found.entries());
     if (!query.isDoubtful()) {
       result = found;

@@ -49,12 +49,14 @@ final class ServerMonitor implements AutoCloseable {
   private volatile @Nullable LeaderContact contact;
   private volatile boolean inContact;
   private volatile boolean outage;
+  private volatile long calmAtNanos;
 
   /** The listener is called after each probe and each change of the server. It must not block. */
   ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
     this.interval = interval(maxStale);
+    this.calmAtNanos = servers.nanoTime();
     this.grace = new OutageGrace(maxStale);
     this.selected = new AtomicReference<>(servers.pick(null));
   }
@@ -87,6 +89,15 @@ final class ServerMonitor implements AutoCloseable {
     return outage;
   }
 
+  /** Whether a selected server failed a probe or a query within the last three intervals. */
+  boolean hasFailedRecently() {
+    return servers.nanoTime() - calmAtNanos < 0;
+  }
+
+  private void noteFailure() {
+    calmAtNanos = servers.nanoTime() + 3 * interval.toNanos();
+  }
+
   /** What a server reports, but not current while owners catch up after an outage. */
   Freshness corrected(Freshness reported) {
     return grace.apply(reported, servers.nanoTime());
@@ -94,6 +105,7 @@ final class ServerMonitor implements AutoCloseable {
 
   /** A query failed in a way that another server may not. */
   void onFailure(ConsulAddress failed) {
+    noteFailure();
     ConsulAddress other = servers.pick(failed);
     if (!other.equals(failed) && selected.compareAndSet(failed, other)) {
       probeNow.release();
@@ -135,6 +147,7 @@ final class ServerMonitor implements AutoCloseable {
         return true;
       }
     }
+    noteFailure();
     for (ConsulAddress other : servers.order(current)) {
       LeaderContact found = other.equals(current) ? null : probe(other);
       if (found != null && found.isWithin(interval)) {

@@ -119,6 +119,23 @@ final class BlockingQueryTest {
   }
 
   @Test
+  void first_result_with_a_leader_is_confirmed_after_the_failure_of_another_request()
+      throws ConsulException {
+    web.onServersFailed();
+    answer(headers(5, false, 0, false), List.of(entry("in the snapshot")));
+    assertThat(freshness().isStale()).isTrue();
+
+    ask(A);
+    answer(index(7), List.of(entry("in the log")));
+    assertThat(freshness().isStale()).isTrue();
+
+    assertThat(ask(A).target()).contains("consistent");
+    answer(index(42), ONE);
+    assertThat(freshness().isCurrent()).isTrue();
+    assertThat(ask(A).target()).doesNotContain("consistent");
+  }
+
+  @Test
   void first_result_after_a_failure_is_confirmed_by_the_leader() throws ConsulException {
     failAfter(Duration.ZERO, broken());
     ask(A);
