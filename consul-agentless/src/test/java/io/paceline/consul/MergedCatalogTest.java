@@ -293,6 +293,28 @@ final class MergedCatalogTest {
     }
   }
 
+  @Test
+  void member_that_has_lost_all_peers_shows_their_copies_but_not_as_current() throws IOException {
+    server.put("api", "paceline-peer", 80);
+    merge(Set.of("api"));
+    try (GossipNode peer = join("peer", Map.of());
+        GossipNode other = join("other", Map.of())) {
+      awaitPorts("api", 80);
+      peer.shutdown();
+      other.shutdown();
+    }
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                node.catalog().snapshot().freshness().isStale()
+                    && node.catalog().snapshot().node("peer").isEmpty());
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> ports("api").contains(80) && shown().service("api").freshness().isStale());
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(

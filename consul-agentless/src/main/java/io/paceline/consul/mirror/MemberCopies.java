@@ -99,9 +99,14 @@ public final class MemberCopies {
     }
     Predicate<ServiceEntry> doubtful = this::hasCrashedOwner;
     if (originals.isStale()) { // if it is unknown, the originals may not have arrived yet
-      doubtful = doubtful.or(withdrawn(copies.service()).and(MemberCopies::isHealthy));
+      Predicate<ServiceEntry> contradicted = withdrawn(copies.service()).or(this::hasFailedOwner);
+      doubtful = doubtful.or(contradicted.and(MemberCopies::isHealthy));
     }
     return copies.entries().stream().anyMatch(doubtful) ? originals : Freshness.CURRENT;
+  }
+
+  private boolean hasFailedOwner(ServiceEntry copy) {
+    return isMember(originOf(copy).member().orElse(""), owner -> owner.status() == Status.FAILED);
   }
 
   private boolean hasCrashedOwner(ServiceEntry copy) {
