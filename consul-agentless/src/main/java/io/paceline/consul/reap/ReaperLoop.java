@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Gossip has reported the member as failed or left, and the node has not been registered
- *       again since. This takes seconds: five members act in turn, 3 s apart. A member waits while
- *       its own view is not current, because it may be the one that was cut off.
+ *       again since. This takes seconds: five members act in turn, 3 s apart. The report counts
+ *       only while the own gossip catalog is current.
  *   <li>The node has no session. This needs no history, so it covers every other case: missed
  *       events, a mass failure, a member that this one never knew. A process that runs outside this
  *       cluster, or is cut off from it, renews its session and is not touched.
@@ -240,10 +240,6 @@ public final class ReaperLoop {
           orphan.member);
       orphan.report = Report.NONE;
     }
-    if (orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean()) {
-      orphan.inspectAt = now + SECOND;
-      return;
-    }
     if (orphan.report == Report.NONE && PeerRecord.hasSession(servers, config, orphan.member)) {
       orphans.remove(orphan.member); // the next sweep finds it again
       return;
@@ -253,6 +249,8 @@ public final class ReaperLoop {
       orphans.remove(orphan.member);
     } else if (record.version() != orphan.version) {
       onRegistration(now, orphan, record.version());
+    } else if (mayBeFalseFailure(orphan)) {
+      orphan.inspectAt = now + 3 * SECOND;
     } else if (!record.isCritical()) {
       record.turnCritical(servers);
       marked++;
@@ -266,6 +264,13 @@ public final class ReaperLoop {
     } else {
       orphan.inspectAt = orphan.removeAt;
     }
+  }
+
+  /** While its own view is not current, this member may be the one that was cut off. */
+  private boolean mayBeFalseFailure(Orphan orphan) throws ConsulException {
+    return orphan.report == Report.FAILED
+        && !gossipIsCurrent.getAsBoolean()
+        && PeerRecord.hasSession(servers, config, orphan.member);
   }
 
   /** Nothing is written at first sight: the member may refute, or be about to open its session. */

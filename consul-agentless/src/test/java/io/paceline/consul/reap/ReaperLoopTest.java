@@ -139,6 +139,16 @@ final class ReaperLoopTest {
   }
 
   @Test
+  void session_decides_for_as_long_as_gossip_is_not_current() {
+    gossipIsCurrent = false;
+    declareDead("m3");
+    kill("m4");
+    run(Duration.ofSeconds(90));
+    assertThat(liveness("m4")).isEqualTo("critical");
+    assertThat(marked()).isEqualTo(1);
+  }
+
+  @Test
   void dead_peer_turns_critical_within_3_s_by_one_survivor_and_one_write() {
     assertThat(liveness("m3")).isEqualTo("passing");
     kill("m3");
