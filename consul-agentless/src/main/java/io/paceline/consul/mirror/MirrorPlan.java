@@ -98,10 +98,11 @@ public final class MirrorPlan {
         || (!Origin.isFromConsul(instance) && config.shared().contains(instance.service()));
   }
 
+  /** The snapshot decides whether an owner has failed, because it knows if that is certain. */
   private boolean isCarriedToConsul(ServiceEntry entry) {
     ClusterMember owner = members.get(entry.node().name());
     return owner != null
-        && owner.status() == Status.ALIVE
+        && owner.status() != Status.LEFT
         && !owner.hasAccessTo(config.datacenter())
         && !Origin.isFromConsul(entry.instance())
         && carries(owner.name());
