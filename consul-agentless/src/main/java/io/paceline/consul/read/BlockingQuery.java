@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
  *       server may be behind. So is the first result with a leader if it follows a failure, even of
  *       another request: a server that has just restarted knows a leader before it has applied its
- *       log.
+ *       log. Its instances are shown meanwhile, as stale.
  *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
  *       empty during a failure. The result is then stale until the owners could register again.
  *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockingQuery {
   static final Freshness DENIED = Freshness.unknown("Consul's ACLs deny the read");
 
+  private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
   private static final Duration WAIT_MIN = Duration.ofSeconds(10);
   private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int IDLE_ANSWERS_MAX = 10;
@@ -81,8 +82,9 @@ final class BlockingQuery {
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
-  private boolean hadLeader; // whether a result came from a server that knew a leader
-  private boolean serversFailed;
+  private boolean unconfirmed; // whether the entries may be from a log that is being applied
+  private boolean trusted; // whether any result came from a server that followed a leader
+  private boolean sawFailure;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
@@ -138,7 +140,12 @@ final class BlockingQuery {
 
   /** Other requests have failed recently, so a server may have just restarted. */
   synchronized void onServersFailed() {
-    serversFailed = true;
+    sawFailure = true;
+  }
+
+  /** Whether these entries are the current result. */
+  synchronized boolean shows(List<ServiceEntry> found) {
+    return found.equals(entries);
   }
 
   /** Whether the next request has to confirm the last response. */
@@ -149,7 +156,7 @@ final class BlockingQuery {
   /**
    * Processes a response.
    *
-   * @return whether the entries changed and need no further confirmation
+   * @return whether the entries changed
    * @throws ConsulException if ACLs filtered out all results
    */
   synchronized boolean onAnswer(
@@ -163,14 +170,15 @@ final class BlockingQuery {
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
     boolean knowsLeader = headers.knownLeader().orElse(false);
-    boolean mayBeReplaying = knowsLeader && !hadLeader && (failure != null || serversFailed);
+    boolean mayBeReplaying =
+        knowsLeader && !trusted && sawFailure && consistency != ReadConsistency.CONSISTENT;
     boolean mayBeBehind =
         entries != null && changed && (found.isEmpty() || foundIndex < entriesIndex);
     doubtful = !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }
-    if (doubtful) {
+    if (doubtful && (mayBeBehind || found.isEmpty())) {
       return false;
     }
     boolean emptiedUnseen = failure != null && entries != null && changed && found.isEmpty();
@@ -180,10 +188,13 @@ final class BlockingQuery {
     // A server fills in the headers before it blocks, and again only after a change.
     long sampledAt = blocking && foundIndex == entriesIndex ? askedAt : nowNanos;
     observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
-    hadLeader |= knowsLeader;
+    trusted |= knowsLeader && !doubtful;
+    unconfirmed = doubtful;
     failure = null;
     lastCutNanos = blocking ? 0 : lastCutNanos;
-    backoff.reset();
+    if (!doubtful) {
+      backoff.reset();
+    }
     idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
     entries = found;
     entriesIndex = foundIndex;
@@ -197,11 +208,12 @@ final class BlockingQuery {
    */
   synchronized long onFailure(long nowNanos, ConsulException e) {
     failure = e.kind();
-    doubtful = false;
+    sawFailure = true;
     noticeCut(nowNanos - askedAt);
-    if (e.kind() != Kind.OVERLOADED) {
+    if (e.kind() != Kind.OVERLOADED || doubtful) {
       index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
     }
+    doubtful = false;
     return backoff.nextNanos();
   }
 
@@ -260,6 +272,9 @@ final class BlockingQuery {
       return Freshness.unknown(reason);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, reason);
+    if (unconfirmed) {
+      freshness = freshness.and(Freshness.stale(contact.atNanos(), UNCONFIRMED));
+    }
     return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
         ? freshness.and(Freshness.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
         : freshness;

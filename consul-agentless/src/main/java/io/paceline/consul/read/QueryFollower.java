@@ -123,7 +123,7 @@ final class QueryFollower implements AutoCloseable {
       query.onServersFailed();
     }
     query.onAnswer(now(), found.headers(), found.entries());
-    if (!query.isDoubtful()) {
+    if (query.shows(found.entries())) {
       result = found;
       warned = false;
     }
@@ -135,7 +135,7 @@ final class QueryFollower implements AutoCloseable {
     log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
         .log("could not read {} from Consul; retrying: {}", query, e.getMessage());
     warned |= ownFault;
-    if (ServerGroup.mayWorkElsewhere(e)) {
+    if (ServerGroup.mayWorkElsewhere(e) && !query.isDoubtful()) { // all have the same leader
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;

@@ -89,7 +89,7 @@ final class ServerMonitor implements AutoCloseable {
     return outage;
   }
 
-  /** Whether a selected server failed a probe or a query within the last three intervals. */
+  /** Whether a selected server failed or restarted within the last three intervals. */
   boolean hasFailedRecently() {
     return servers.nanoTime() - calmAtNanos < 0;
   }
@@ -142,6 +142,10 @@ final class ServerMonitor implements AutoCloseable {
     ConsulAddress current = server();
     LeaderContact own = probe(current);
     if (own != null) {
+      LeaderContact before = contact;
+      if (before != null && own.hasGoneBack(before)) {
+        noteFailure();
+      }
       contact = own;
       if (own.isWithin(interval)) {
         return true;

@@ -136,11 +136,24 @@ final class BlockingQueryTest {
   }
 
   @Test
+  void empty_first_result_after_a_failure_is_unknown_until_it_is_confirmed()
+      throws ConsulException {
+    failAfter(Duration.ZERO, broken());
+    ask(A);
+    answer(index(7), List.of());
+    assertThat(freshness().isUnknown()).isTrue();
+
+    ask(A);
+    failAfter(Duration.ZERO, new ConsulException(Kind.OVERLOADED, "rate limit"));
+    assertThat(ask(A).isBlocking()).as("a discarded result is read again").isFalse();
+  }
+
+  @Test
   void first_result_after_a_failure_is_confirmed_by_the_leader() throws ConsulException {
     failAfter(Duration.ZERO, broken());
     ask(A);
     answer(index(7), List.of(entry("ended")));
-    assertThat(freshness().isUnknown()).isTrue();
+    assertThat(freshness().isStale()).isTrue();
 
     assertThat(ask(A).target()).contains("consistent");
     answer(index(42), ONE);
