@@ -19,6 +19,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.io.ManagedHttpClientConnection;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -96,6 +98,7 @@ public final class HttpTransport implements ConsulTransport {
 
   private final ConsulConfig config;
   private final Map<Pool, CloseableHttpClient> clients = new EnumMap<>(Pool.class);
+  private final List<PoolingHttpClientConnectionManager> pools = new ArrayList<>();
   private final LoggingScheduler deadlines =
       new LoggingScheduler(new OwnedThreads("paceline-consul-deadlines"));
   private volatile boolean closed;
@@ -128,6 +131,7 @@ public final class HttpTransport implements ConsulTransport {
                     .setValidateAfterInactivity(VALIDATE_AFTER)
                     .build())
             .build();
+    pools.add(connections);
     // A pool looks at a connection only to use it, so it would keep those to a former server.
     long sweepNanos = idleMax.toNanos() / 3;
     var unused =
@@ -194,6 +198,11 @@ public final class HttpTransport implements ConsulTransport {
       if (closed || cancellation.isCancelled()) {
         throw new ConsulException(Kind.CANCELLED, "closed while waiting for " + server);
       }
+      if (isTimeout(e, request.isCancelled())) {
+        // The cause may be a new address of this host. Each idle connection would then time out
+        // too.
+        pools.forEach(pool -> pool.closeIdle(TimeValue.ZERO_MILLISECONDS));
+      }
       throw explain(e, server, wanted, request.isCancelled());
     } finally {
       deadline.cancel(false);
@@ -249,6 +258,11 @@ public final class HttpTransport implements ConsulTransport {
         : content;
   }
 
+  private static boolean isTimeout(Exception e, boolean expired) {
+    return expired
+        || (e instanceof SocketTimeoutException && !(e instanceof ConnectTimeoutException));
+  }
+
   private static ConsulException explain(
       Exception e, ConsulAddress server, WireRequest request, boolean expired) {
     if (e instanceof BodyTooLargeException) {
@@ -258,8 +272,7 @@ public final class HttpTransport implements ConsulTransport {
         || e.getCause() instanceof TimeoutException) {
       return new ConsulException(Kind.OVERLOADED, "too many concurrent requests to " + server, e);
     }
-    if (expired
-        || (e instanceof SocketTimeoutException && !(e instanceof ConnectTimeoutException))) {
+    if (isTimeout(e, expired)) {
       return new ConsulException(
           Kind.UNREACHABLE, server + ": no response within " + request.deadline(), e);
     }

@@ -184,6 +184,18 @@ final class HttpTransportTest {
     assertThat(e).hasMessageContaining("no response within PT0.15S");
   }
 
+  /** After this host's address has changed, every connection is silent. */
+  @Test
+  void idle_connections_are_dropped_when_a_request_gets_no_response() throws ConsulException {
+    execute(READ);
+    server.script((request, out) -> true);
+    failure(ConsulRequest.get(Duration.ofSeconds(1), "catalog", "services").with("index", "1"));
+
+    server.script(ScriptedServer.always(200, "{}"));
+    execute(READ);
+    assertThat(server.connections()).as("the first, the silent one and a new one").isEqualTo(3);
+  }
+
   @Test
   void dripping_server_is_given_up_at_the_deadline() {
     server.script(
