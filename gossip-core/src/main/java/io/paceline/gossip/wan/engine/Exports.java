@@ -144,7 +144,7 @@ final class Exports {
     respond(topic, catalog.freshness().isCurrent());
     if (catalog.freshness().isCurrent()) {
       topic.subscribers.replaceMergedCopies();
-    } else if (catalog.freshness().isPartial()) {
+    } else {
       topic.subscribers.mergeIntoCopies(); // a name too many is harmless, unlike an instance
     }
   }

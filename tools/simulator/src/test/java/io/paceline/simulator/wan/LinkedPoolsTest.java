@@ -362,6 +362,20 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_name_from_the_time_of_a_cut_arrives_with_the_heal_although_its_source_is_stale() {
+    link();
+    federation.network.cut(EAST::has, WEST::has);
+    register(ServiceInstance.builder("db").id("new").port(1).tags(List.of(WanConfig.EXPORT_TAG)));
+    run(20);
+    ageSource(members(WEST, true), Duration.ofSeconds(1));
+
+    federation.network.heal();
+    run(10);
+    assertThat(imported()).containsExactlyInAnyOrder("a", "new");
+    assertThat(view(WEST).freshness().isStale()).isTrue();
+  }
+
+  @Test
   void a_service_that_alone_is_not_current_is_marked_and_not_denied() {
     link();
     changeSource(
