@@ -66,8 +66,22 @@ public final class FollowedFile<T> implements Supplier<T> {
         };
     this.nanoTime = nanoTime;
     this.readNanos = new AtomicLong(nanoTime.getAsLong());
+    this.version = firstVersion(source, parser);
+  }
+
+  /** A renewal replaces one file after the other, so the first read may have mixed two versions. */
+  private static <C, T> Version<T> firstVersion(Source<C> source, Parser<C, T> parser)
+      throws IOException {
     C first = source.read();
-    this.version = new Version<>(first, parser.parse(first));
+    try {
+      return new Version<>(first, parser.parse(first));
+    } catch (IOException e) {
+      C second = source.read();
+      if (second.equals(first)) {
+        throw e;
+      }
+      return new Version<>(second, parser.parse(second));
+    }
   }
 
   /** The last valid value. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,20 @@ class FollowedFileTest {
     nowNanos += 1_000_000_000;
     assertThat(List.of(file.get(), file.get())).containsOnly(2);
     assertThat(reads).isEqualTo(2);
+  }
+
+  @Test
+  void files_that_are_being_replaced_at_the_start_are_read_again() throws IOException {
+    Iterator<String> reads = List.of("new key, old certificate", "new").iterator();
+    FollowedFile.Parser<String, String> matching =
+        pair -> {
+          if (pair.contains("old")) {
+            throw new IOException("not a pair");
+          }
+          return pair;
+        };
+
+    assertThat(new FollowedFile<>("files", reads::next, matching, () -> 0).get()).isEqualTo("new");
   }
 
   @Test
