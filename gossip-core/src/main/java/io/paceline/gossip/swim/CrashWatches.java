@@ -79,6 +79,11 @@ final class CrashWatches {
     }
   }
 
+  /** Connections from an address that this host has lost would never report their end. */
+  void onLocalMoved(long nowNanos) {
+    watches.values().forEach(watch -> watch.onRenewal(nowNanos));
+  }
+
   private Map<String, PeerAddress> wanted() {
     boolean watching = core.uses(Mechanism.CRASH_WATCHES) && ring.contains(core.localName);
     Map<String, PeerAddress> wanted = new LinkedHashMap<>();

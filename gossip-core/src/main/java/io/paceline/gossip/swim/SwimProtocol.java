@@ -288,6 +288,7 @@ public final class SwimProtocol implements SwimView {
   /** Advertises another address of the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
+    watches.onLocalMoved(nowNanos);
   }
 
   @Override

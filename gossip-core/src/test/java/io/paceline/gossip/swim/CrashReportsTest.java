@@ -278,6 +278,13 @@ class CrashReportsTest {
   }
 
   @Test
+  void watches_are_opened_again_from_a_new_local_address() {
+    ack(lastToB(true));
+    a.swim.moveTo(a.nowNanos, TestEngine.address("z"));
+    assertThat(streamsToB(true)).hasSize(2);
+  }
+
+  @Test
   void a_watch_that_is_reset_again_and_again_backs_off() {
     for (long waitMillis : List.of(200L, 400L, 800L, 1_600L)) {
       int opened = streamsToB(true).size();
