@@ -23,6 +23,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.mirror.FormerAddresses;
 import io.paceline.consul.mirror.MemberCopies;
 import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
@@ -111,6 +112,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private Collection<NodeEntry> theirNodes = List.of();
   private final Map<String, ServiceView> unshared = new TreeMap<>(Names.ORDER);
   private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
+  private final FormerAddresses moves = new FormerAddresses();
   private Set<String> listed = Set.of();
 
   private MergedCatalog(
@@ -260,7 +262,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
     CatalogSnapshot originals = showsGossip ? ours : peers.catalog().snapshot();
-    MemberCopies copies = new MemberCopies(originals, peers.members(), cluster);
+    MemberCopies copies = new MemberCopies(originals, peers.members(), cluster, moves);
     Set<String> now = new TreeSet<>(Names.ORDER);
     originals.services().stream()
         .map(ServiceView::service)

@@ -28,14 +28,19 @@ public final class MemberCopies {
   private final CatalogSnapshot gossip;
   private final Map<String, ClusterMember> members;
   private final String cluster;
+  private final FormerAddresses moves;
 
   /**
    * @param cluster identifies this cluster's records in Consul
+   * @param moves is updated from this snapshot
    */
-  public MemberCopies(CatalogSnapshot gossip, List<ClusterMember> members, String cluster) {
+  public MemberCopies(
+      CatalogSnapshot gossip, List<ClusterMember> members, String cluster, FormerAddresses moves) {
     this.gossip = gossip;
     this.members = members.stream().collect(toMap(ClusterMember::name, identity()));
     this.cluster = cluster;
+    this.moves = moves;
+    moves.update(gossip.nodes(), this.members.keySet());
   }
 
   /** The origin of an entry of Consul's catalog. */
@@ -56,7 +61,8 @@ public final class MemberCopies {
   }
 
   /**
-   * Accepts the copies whose owner is in gossip, but has no such instance there that takes calls.
+   * Accepts the copies whose owner is in gossip, but has no such instance there that takes calls,
+   * or has left the address of the copy.
    */
   private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
@@ -66,9 +72,10 @@ public final class MemberCopies {
       Origin origin = originOf(copy);
       String owner = origin.member().orElse("");
       Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
+      boolean moved = copy.instance().address().isEmpty() && moves.hasLeft(owner, copy.address());
       return gossip.node(owner).isPresent()
           && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()))
-          && !matching.contains(origin.identity());
+          && (moved || !matching.contains(origin.identity()));
     };
   }
 

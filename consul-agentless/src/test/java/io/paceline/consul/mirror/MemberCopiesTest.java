@@ -1,0 +1,53 @@
+package io.paceline.consul.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.consul.FakeMember;
+import io.paceline.consul.status.ClusterMember;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+final class MemberCopiesTest {
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
+  private static final List<ClusterMember> MEMBERS =
+      List.of(
+          new FakeMember(
+              "peer", Map.of(ClusterMember.ACCESS_TAG, "dc1"), ClusterMember.Status.ALIVE));
+
+  private final FormerAddresses moves = new FormerAddresses();
+
+  @Test
+  void copy_at_an_address_that_its_owner_has_left_is_outdated() {
+    assertThat(outdatedWithOwnerAt("10.0.0.1")).rejects(copyAt("10.0.0.1"));
+    assertThat(outdatedWithOwnerAt("10.0.0.2"))
+        .accepts(copyAt("10.0.0.1"))
+        .rejects(copyAt("10.0.0.2"));
+  }
+
+  @Test
+  void copy_may_have_an_address_that_gossip_never_used() {
+    assertThat(outdatedWithOwnerAt("10.0.0.1")).rejects(copyAt("192.168.0.1"));
+  }
+
+  private Predicate<ServiceEntry> outdatedWithOwnerAt(String address) {
+    NodeEntry owner = NodeEntry.builder("peer", address, "dc1").build();
+    SnapshotBuilder gossip = new SnapshotBuilder();
+    gossip.putNode(owner);
+    gossip.put(ServiceEntry.of(WEB.toBuilder().node("peer").build(), owner));
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves).outdated("web");
+  }
+
+  private static ServiceEntry copyAt(String address) {
+    NodeEntry node =
+        NodeEntry.builder("paceline-peer", address, "dc1")
+            .meta(Map.of("agentless", "paceline", "gossip", "", "member", "peer"))
+            .build();
+    return ServiceEntry.of(WEB.toBuilder().node(node.name()).build(), node);
+  }
+}
