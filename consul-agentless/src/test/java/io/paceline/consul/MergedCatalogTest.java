@@ -283,7 +283,8 @@ final class MergedCatalogTest {
   void copy_that_stale_gossip_contradicts_is_shown_but_not_as_current() throws IOException {
     server.put("api", "paceline-peer", 80);
     merge(Set.of("api"));
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    GossipNode peer = join("peer", REGISTERS);
+    try (peer) {
       await().atMost(PATIENCE).until(() -> Objects.requireNonNull(merged).lookup("api").isAbsent());
 
       node.leave().join();
@@ -291,28 +292,6 @@ final class MergedCatalogTest {
       awaitPorts("api", 80);
       assertThat(shown().service("api").freshness().isStale()).isTrue();
     }
-  }
-
-  @Test
-  void member_that_has_lost_all_peers_shows_their_copies_but_not_as_current() throws IOException {
-    server.put("api", "paceline-peer", 80);
-    merge(Set.of("api"));
-    try (GossipNode peer = join("peer", Map.of());
-        GossipNode other = join("other", Map.of())) {
-      awaitPorts("api", 80);
-      peer.shutdown();
-      other.shutdown();
-    }
-    await()
-        .atMost(PATIENCE)
-        .until(
-            () ->
-                node.catalog().snapshot().freshness().isStale()
-                    && node.catalog().snapshot().node("peer").isEmpty());
-
-    await()
-        .atMost(PATIENCE)
-        .until(() -> ports("api").contains(80) && shown().service("api").freshness().isStale());
   }
 
   @ParameterizedTest

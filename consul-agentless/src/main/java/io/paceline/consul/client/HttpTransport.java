@@ -199,8 +199,7 @@ public final class HttpTransport implements ConsulTransport {
         throw new ConsulException(Kind.CANCELLED, "closed while waiting for " + server);
       }
       if (isTimeout(e, request.isCancelled())) {
-        // The cause may be a new address of this host. Each idle connection would then time out
-        // too.
+        // If this host has a new address, each idle connection would time out too.
         pools.forEach(pool -> pool.closeIdle(TimeValue.ZERO_MILLISECONDS));
       }
       throw explain(e, server, wanted, request.isCancelled());

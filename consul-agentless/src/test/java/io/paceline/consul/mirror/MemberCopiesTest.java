@@ -2,9 +2,11 @@ package io.paceline.consul.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.status.ClusterMember;
@@ -33,6 +35,21 @@ final class MemberCopiesTest {
   @Test
   void copy_may_have_an_address_that_gossip_never_used() {
     assertThat(outdatedWithOwnerAt("10.0.0.1")).rejects(copyAt("192.168.0.1"));
+  }
+
+  @Test
+  void member_that_is_cut_off_keeps_the_copies_of_failed_peers_but_not_as_current() {
+    Freshness cutOff = Freshness.partial(0, "cut off");
+    SnapshotBuilder gossip = new SnapshotBuilder();
+    gossip.freshness(cutOff);
+    ClusterMember failed = new FakeMember("peer", Map.of(), ClusterMember.Status.FAILED);
+    MemberCopies copies = new MemberCopies(gossip.snapshot(), List.of(failed), "", moves);
+    ServiceEntry copy = copyAt("10.0.0.1");
+
+    assertThat(copies.outdated("web")).rejects(copy);
+    assertThat(
+            copies.freshnessOfCorrection(ServiceView.of("web", List.of(copy), Freshness.CURRENT)))
+        .isEqualTo(cutOff);
   }
 
   private Predicate<ServiceEntry> outdatedWithOwnerAt(String address) {
