@@ -1,5 +1,7 @@
 package io.paceline.consul;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.ForwardedLookups;
@@ -23,6 +25,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.mirror.AwaitedCopies;
 import io.paceline.consul.mirror.FormerAddresses;
 import io.paceline.consul.mirror.MemberCopies;
 import io.paceline.consul.mirror.Origin;
@@ -99,6 +102,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   private final ConsulNames names;
   private final NameList nameList;
+  private final AwaitedCopies awaited = new AwaitedCopies(LOAD_WAIT);
 
   /** Completes when the first list of names is merged, or a second after the start. */
   private final CompletableFuture<Void> namesLoaded;
@@ -196,8 +200,11 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     if (!snapshot().service(service).freshness().isUnknown()) {
       return Futures.DONE;
     }
-    return CompletableFuture.allOf(theirs, gossip.loadLocal(service), namesLoaded)
-        .thenCompose(loaded -> merged());
+    CompletableFuture<Void> loaded =
+        CompletableFuture.allOf(theirs, gossip.loadLocal(service), namesLoaded)
+            .thenCompose(sourcesLoaded -> merged())
+            .thenCompose(published -> awaited.arrival(service));
+    return SharedThreads.completeAfter(LOAD_WAIT, loaded, null);
   }
 
   @Override
@@ -278,15 +285,21 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
         ours.sourceFreshness()
             .and(theirs.sourceFreshness())
             .and(namesRead ? Freshness.CURRENT : OWNER_UNKNOWN);
+    CatalogSnapshot merged = builder.snapshot();
     watches.publish(
         new Snapshot(
             snapshot().version() + 1,
-            builder.snapshot(),
+            merged,
             ours,
             theirs,
             sources,
             this::admitsOthers,
             peers.localName()));
+    awaited.update(
+        now.stream()
+            .filter(service -> merged.service(service).freshness().equals(NOT_WRITTEN))
+            .filter(service -> theirs.service(service).freshness().isCurrent())
+            .collect(toSet()));
     mergedVersions = ours.version() + theirs.version();
   }
 

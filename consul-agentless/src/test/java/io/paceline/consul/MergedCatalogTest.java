@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -310,6 +311,30 @@ final class MergedCatalogTest {
 
       server.put("api", "paceline-peer", 80);
       assertThat(current(Objects.requireNonNull(merged), "api").entries()).hasSize(1);
+    }
+  }
+
+  @Test
+  void lookup_waits_for_a_copy_that_is_about_to_reach_consul() throws IOException {
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      peer.catalog().register(API).join();
+      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      mergeNamesOfConsul(false);
+      long askedAt = System.nanoTime();
+
+      CompletableFuture<Boolean> gaveUpEarly =
+          Objects.requireNonNull(merged)
+              .load("api")
+              .thenApply(
+                  loaded ->
+                      shown().service("api").isEmpty()
+                          && Duration.ofNanos(System.nanoTime() - askedAt).toSeconds() == 0);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> shown().service("api").freshness().reason().contains("not reached Consul"));
+      server.put("api", "paceline-peer", 80);
+
+      assertThat(gaveUpEarly).succeedsWithin(PATIENCE).isEqualTo(false);
     }
   }
 
