@@ -209,6 +209,7 @@ class DigAndCurlIT {
     String json =
         PacelineJar.finish(new ProcessBuilder(RealProgram.CURL.path().toString(), "-sS", url))
             .out();
+    assertThat(json).as("an agent that does not know yet gives a reason instead").startsWith("[");
     return JsonParser.parseString(json).getAsJsonArray().asList().stream()
         .map(entry -> instance(entry.getAsJsonObject()))
         .toList();

@@ -78,7 +78,8 @@ final class RunningAgent implements AutoCloseable {
           .atMost(UP_MAX)
           .pollInterval(Duration.ofMillis(20))
           .failFast("the agent ended", () -> !process.isAlive())
-          .until(() -> BANNER.matcher(PacelineJar.text(out)), Matcher::lookingAt);
+          .until(
+              () -> BANNER.matcher(PacelineJar.text(out)), Matcher::find); // after any JVM warnings
     } catch (RuntimeException e) {
       process.destroyForcibly();
       throw new AssertionError("no agent; its log: " + PacelineJar.text(log), e);
