@@ -143,11 +143,6 @@ final class BlockingQuery {
     sawFailure = true;
   }
 
-  /** Whether these entries are the current result. */
-  synchronized boolean shows(List<ServiceEntry> found) {
-    return found.equals(entries);
-  }
-
   /** Whether the next request has to confirm the last response. */
   synchronized boolean isDoubtful() {
     return doubtful;
@@ -156,7 +151,7 @@ final class BlockingQuery {
   /**
    * Processes a response.
    *
-   * @return whether the entries changed
+   * @return whether its entries are the result now; false if the leader has to confirm them first
    * @throws ConsulException if ACLs filtered out all results
    */
   synchronized boolean onAnswer(
@@ -198,7 +193,7 @@ final class BlockingQuery {
     idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
     entries = found;
     entriesIndex = foundIndex;
-    return changed;
+    return true;
   }
 
   /**

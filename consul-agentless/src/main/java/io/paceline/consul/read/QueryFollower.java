@@ -122,8 +122,7 @@ final class QueryFollower implements AutoCloseable {
     if (context.monitor().hasFailedRecently()) {
       query.onServersFailed();
     }
-    query.onAnswer(now(), found.headers(), found.entries());
-    if (query.shows(found.entries())) {
+    if (query.onAnswer(now(), found.headers(), found.entries())) {
       result = found;
       warned = false;
     }
