@@ -32,6 +32,7 @@ import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
+import io.paceline.consul.status.ClusterMember;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,7 +270,9 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
     CatalogSnapshot originals = showsGossip ? ours : peers.catalog().snapshot();
-    MemberCopies copies = new MemberCopies(originals, peers.members(), cluster, moves);
+    List<ClusterMember> members = peers.members();
+    moves.update(originals.nodes(), members);
+    MemberCopies copies = new MemberCopies(originals, members, cluster, moves);
     Set<String> now = new TreeSet<>(Names.ORDER);
     originals.services().stream()
         .map(ServiceView::service)

@@ -1,8 +1,12 @@
 package io.paceline.consul.mirror;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.NodeEntry;
+import io.paceline.consul.status.ClusterMember;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,17 +19,20 @@ public final class FormerAddresses {
   private final Map<String, String> former = new HashMap<>();
 
   /**
-   * @param members the names to keep; a member may be missing from the nodes while it moves
+   * Records the addresses of these nodes.
+   *
+   * @param members all others are forgotten; a member may be missing from the nodes while it moves
    */
-  void update(Collection<NodeEntry> nodes, Set<String> members) {
+  public void update(Collection<NodeEntry> nodes, List<ClusterMember> members) {
     for (NodeEntry node : nodes) {
       String before = present.put(node.name(), node.address());
       if (before != null && !before.equals(node.address())) {
         former.put(node.name(), before);
       }
     }
-    present.keySet().retainAll(members);
-    former.keySet().retainAll(members);
+    Set<String> names = members.stream().map(ClusterMember::name).collect(toSet());
+    present.keySet().retainAll(names);
+    former.keySet().retainAll(names);
   }
 
   boolean hasLeft(String member, String address) {

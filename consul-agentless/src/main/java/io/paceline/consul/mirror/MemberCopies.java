@@ -32,7 +32,6 @@ public final class MemberCopies {
 
   /**
    * @param cluster identifies this cluster's records in Consul
-   * @param moves is updated from this snapshot
    */
   public MemberCopies(
       CatalogSnapshot gossip, List<ClusterMember> members, String cluster, FormerAddresses moves) {
@@ -40,7 +39,6 @@ public final class MemberCopies {
     this.members = members.stream().collect(toMap(ClusterMember::name, identity()));
     this.cluster = cluster;
     this.moves = moves;
-    moves.update(gossip.nodes(), this.members.keySet());
   }
 
   /** The origin of an entry of Consul's catalog. */

@@ -57,6 +57,7 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(owner);
     gossip.put(ServiceEntry.of(WEB.toBuilder().node("peer").build(), owner));
+    moves.update(List.of(owner), MEMBERS);
     return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves).outdated("web");
   }
 
