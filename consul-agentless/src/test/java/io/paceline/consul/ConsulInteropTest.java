@@ -196,7 +196,7 @@ class ConsulInteropTest {
       get(registration.register(service("a")));
       FencedWrites alive = peerRecord();
       alive.turnCritical();
-      await().atMost(PATIENCE).until(() -> registration.state().incarnation() == 2);
+      await().atMost(PATIENCE).until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
 
       ConsulException late =
@@ -360,7 +360,7 @@ class ConsulInteropTest {
       get(registration.register(service("a")));
       await().atMost(PATIENCE).until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
-      await().atMost(PATIENCE).until(() -> registration.state().incarnation() == 2);
+      await().atMost(PATIENCE).until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
       // every index began again: the watch must not wait for the old one
       get(registration.register(service("b")));

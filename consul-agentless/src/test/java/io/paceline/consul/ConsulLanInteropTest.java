@@ -81,10 +81,13 @@ final class ConsulLanInteropTest {
     GossipNode node = joined(config("lan-1").tag("team", "blue"));
     awaitStatus("lan-1", "passing");
 
-    String[] row = row("lan-1");
     String address = "127.0.0.1:" + node.address().getPort();
     // Node, Address, Status, Type, Build, Protocol, DC, Partition, Segment
-    assertThat(row).startsWith("lan-1", address, "alive", "client", "1.14.11", "2", "dc1");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(row("lan-1"))
+                    .startsWith("lan-1", address, "alive", "client", "1.14.11", "2", "dc1"));
     JsonObject known =
         LenientJson.object(LenientJson.object(consul.get("catalog", "node", "lan-1")), "Node");
     assertThat(LenientJson.text(known, "ID"))
@@ -180,7 +183,8 @@ final class ConsulLanInteropTest {
       }
       assertThat(node.keyring().list().get(30, TimeUnit.SECONDS).keyCounts())
           .containsOnly(Map.entry(key, 2));
-      assertThat(fresh.run("members")).containsPattern("lan-4 .* alive ");
+      await()
+          .untilAsserted(() -> assertThat(fresh.run("members")).containsPattern("lan-4 .* alive "));
     }
   }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -85,13 +86,18 @@ final class FailoverInteropTest {
     await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
   }
 
-  private ConsulProcess leader() throws Exception {
+  /** Waits for the end of an election. */
+  private ConsulProcess leader() {
+    return await().until(this::currentLeader, Optional::isPresent).orElseThrow();
+  }
+
+  private Optional<ConsulProcess> currentLeader() throws Exception {
     for (ConsulProcess server : cluster) {
       if (server.isLeader()) {
-        return server;
+        return Optional.of(server);
       }
     }
-    throw new AssertionError("no server says that it leads");
+    return Optional.empty();
   }
 
   @Test

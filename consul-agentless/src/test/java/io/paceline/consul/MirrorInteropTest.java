@@ -110,6 +110,8 @@ final class MirrorInteropTest {
     b = new Member("b");
     running.add(0, a);
     running.add(0, b);
+    a.registration.nodeRegistered().get();
+    b.registration.nodeRegistered().get();
     c = member(GossipConfig.local("c"));
     c.catalog().register(ServiceInstance.builder("web").id("w").port(80).build()).get();
   }
@@ -160,13 +162,14 @@ final class MirrorInteropTest {
     awaitTrue(() -> in(c.catalog(), "legacy").equals(List.of("10.9.9.9:70")));
     awaitTrue(() -> inConsul("own").size() == 1 && in(merged, "own").size() == 1);
     awaitTrue(() -> in(merged, "consul").size() == 1);
-    assertThat(in(merged, "web")).containsExactly("127.0.0.1:80");
+    awaitTrue(() -> in(merged, "web").equals(List.of("127.0.0.1:80")));
     assertThat(in(merged, "legacy")).containsExactly("10.9.9.9:70");
     assertThat(c.catalog().snapshot().service("legacy").entries().get(0).instance().meta())
         .containsEntry("k", "v")
         .containsEntry(MirroredInstances.SOURCE_KEY, "consul");
 
     // no loop: nothing more is written, and nothing is shown twice
+    awaitTrue(() -> consul.log().contains("anti-entropy synced")); // the server's own last write
     long settled = consul.raftWrites();
     long later = System.nanoTime() + Duration.ofSeconds(3).toNanos();
     await().atMost(PATIENCE).until(() -> System.nanoTime() - later > 0);

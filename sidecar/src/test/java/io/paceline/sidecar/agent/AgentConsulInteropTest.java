@@ -111,7 +111,7 @@ class AgentConsulInteropTest {
         assertThat(dig(gossip, "legacy")).isEmpty();
 
         assertThat(curl(both, "legacy")).contains("\"Port\":70");
-        assertThat(curl(gossip, "legacy")).isEqualTo("[]");
+        awaitTrue(() -> curl(gossip, "legacy").equals("[]"));
         assertThat(get(both, "/readyz")).isEqualTo("ready\n");
         assertThat(metrics(both)).contains("paceline_consul_following_all{node=\"both\"} 0.0");
         awaitTrue(() -> get(both, "/v1/paceline/services").contains("\"consul\""));
@@ -276,6 +276,7 @@ class AgentConsulInteropTest {
           "/v1/query",
           "{\"Name\":\"any\",\"Service\":{\"Service\":\"legacy\"},\"DNS\":{\"TTL\":\"7s\"}}");
       awaitTrue(() -> dig(agent, "+short", "ext.node.consul", "A").equals("10.9.9.9\n"));
+      awaitTrue(() -> dig(agent, "+short", "any.query.consul", "A").equals("10.9.9.9\n"));
       assertThat(dig(agent, "+answer", "any.query.consul", "A"))
           .containsPattern("7\\s+IN\\s+A\\s+10.9.9.9");
       assertThat(dig(agent, "+short", "_any._tcp.query.consul", "SRV")).contains(" 70 ext.node.");
@@ -342,7 +343,7 @@ class AgentConsulInteropTest {
               return left == 1;
             });
         assertThat(consul.get("/v1/health/service/moved")).contains("paceline-new");
-        assertThat(dig(agent, "moved").lines()).hasSize(1);
+        awaitTrue(() -> dig(agent, "moved").lines().count() == 1);
       }
     }
   }

@@ -35,7 +35,8 @@ class DrainCommandTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
-          .until(() -> get(peer, PASSING).contains("web"));
+          .until(
+              () -> get(peer, "/readyz").equals("ready\n") && get(peer, PASSING).contains("web"));
 
       assertThat(run(owner, "drain web --linger 1ms")).isZero();
       assertThat(get(peer, PASSING).strip()).isEqualTo("[]");

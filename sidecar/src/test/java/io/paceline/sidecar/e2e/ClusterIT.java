@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +44,8 @@ class ClusterIT {
   private static RunningAgent a;
   private static RunningAgent c;
 
+  private @Nullable RunningAgent third;
+
   @BeforeAll
   static void start() {
     a = RunningAgent.start(directory, "a");
@@ -54,12 +58,23 @@ class ClusterIT {
     c.close();
   }
 
+  /** If several were killed, the two shared agents could suspect their own network. */
+  @AfterEach
+  void letThirdLeave() {
+    if (third != null) {
+      try (RunningAgent leaving = third) {
+        InProcessCommand.run(leaving, "leave"); // it may have left already
+      }
+    }
+  }
+
   /** A third agent that the two others know. */
-  private static RunningAgent third(String name, String... options) {
+  private RunningAgent third(String name, String... options) {
     String[] all = Arrays.copyOf(options, options.length + 2);
     all[options.length] = "--join";
     all[options.length + 1] = a.gossip();
     RunningAgent agent = RunningAgent.start(directory, name, all).awaitReady();
+    third = agent;
     for (RunningAgent shared : List.of(a, c)) {
       eventually(() -> status(shared, name) == ALIVE);
     }
@@ -68,40 +83,39 @@ class ClusterIT {
 
   @Test
   void service_is_registered_at_one_agent_and_resolved_at_another() {
-    try (RunningAgent b = third("b")) {
-      Result registered =
-          b.cli(
-              "register",
-              "--name",
-              "web",
-              "--id",
-              "web-1",
-              "--port",
-              "8080",
-              "--tag",
-              "v1",
-              "--attr",
-              "path=/",
-              "--attr",
-              "secure");
-      assertThat(registered.err()).isEmpty();
-      assertThat(registered.out()).isEqualTo("registered web (id web-1)\n");
+    RunningAgent b = third("b");
+    Result registered =
+        b.cli(
+            "register",
+            "--name",
+            "web",
+            "--id",
+            "web-1",
+            "--port",
+            "8080",
+            "--tag",
+            "v1",
+            "--attr",
+            "path=/",
+            "--attr",
+            "secure");
+    assertThat(registered.err()).isEmpty();
+    assertThat(registered.out()).isEqualTo("registered web (id web-1)\n");
 
-      eventually(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
-      assertThat(UDP.answer(a, "_web._tcp.service.consul", Type.SRV))
-          .containsExactly("1 1 8080 b.node.dc1.consul.");
-      assertThat(TCP.answer(a, "_web._tcp.service.consul", Type.SRV))
-          .containsExactly("1 1 8080 b.node.dc1.consul.");
-      assertThat(UDP.answer(a, "web.service.consul", Type.A)).containsExactly("127.0.0.1");
-      assertThat(UDP.answer(a, "v1.web.service.consul", Type.A)).containsExactly("127.0.0.1");
-      assertThat(UDP.query(a, "_web._tcp.service.consul", Type.SRV).getSection(Section.ADDITIONAL))
-          .extracting(record -> record.getName() + " " + record.rdataToString())
-          .contains("b.node.dc1.consul. 127.0.0.1");
+    eventually(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
+    assertThat(UDP.answer(a, "_web._tcp.service.consul", Type.SRV))
+        .containsExactly("1 1 8080 b.node.dc1.consul.");
+    assertThat(TCP.answer(a, "_web._tcp.service.consul", Type.SRV))
+        .containsExactly("1 1 8080 b.node.dc1.consul.");
+    assertThat(UDP.answer(a, "web.service.consul", Type.A)).containsExactly("127.0.0.1");
+    assertThat(UDP.answer(a, "v1.web.service.consul", Type.A)).containsExactly("127.0.0.1");
+    assertThat(UDP.query(a, "_web._tcp.service.consul", Type.SRV).getSection(Section.ADDITIONAL))
+        .extracting(record -> record.getName() + " " + record.rdataToString())
+        .contains("b.node.dc1.consul. 127.0.0.1");
 
-      Result deregistered = b.cli("deregister", "web-1");
-      assertThat(deregistered.out()).isEqualTo("deregistered web-1\n");
-      eventually(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
-    }
+    Result deregistered = b.cli("deregister", "web-1");
+    assertThat(deregistered.out()).isEqualTo("deregistered web-1\n");
+    eventually(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
   }
 
   @Test
@@ -110,88 +124,81 @@ class ClusterIT {
         """
         {"Node": "rds", "Address": "10.0.0.9", "Service": {"Service": "db", "Port": 5432}}
         """;
-    try (RunningAgent b = third("speaker")) {
-      assertThat(HttpExchange.ask(b.http(), "PUT /v1/catalog/register", database).status())
-          .isEqualTo(200);
-      eventually(() -> UDP.answer(a, "db.service.consul", Type.A).equals(List.of("10.0.0.9")));
-      assertThat(UDP.answer(c, "rds.node.consul", Type.A)).containsExactly("10.0.0.9");
-      assertThat(UDP.answer(a, "db.service.consul", Type.SRV))
-          .containsExactly("1 1 5432 rds.node.dc1.consul.");
-      assertThat(HttpExchange.ask(a.http(), "PUT /v1/catalog/register", database).status())
-          .as("at another agent")
-          .isEqualTo(409);
-      b.cli("leave");
-      eventually(() -> UDP.query(a, "rds.node.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
-    }
+    RunningAgent b = third("speaker");
+    assertThat(HttpExchange.ask(b.http(), "PUT /v1/catalog/register", database).status())
+        .isEqualTo(200);
+    eventually(() -> UDP.answer(a, "db.service.consul", Type.A).equals(List.of("10.0.0.9")));
+    eventually(() -> UDP.answer(c, "rds.node.consul", Type.A).equals(List.of("10.0.0.9")));
+    assertThat(UDP.answer(a, "db.service.consul", Type.SRV))
+        .containsExactly("1 1 5432 rds.node.dc1.consul.");
+    assertThat(HttpExchange.ask(a.http(), "PUT /v1/catalog/register", database).status())
+        .as("at another agent")
+        .isEqualTo(409);
+    b.cli("leave");
+    eventually(() -> UDP.query(a, "rds.node.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
   }
 
   @Test
   void services_are_shown_as_text_and_json() {
-    try (RunningAgent b = third("shown")) {
-      b.cli(
-          "register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
-      eventually(() -> c.cli("services").out().contains("api"));
-      assertThat(c.cli("services").out())
-          .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +ATTRIBUTES\n")
-          .containsPattern("api +x +shown +127.0.0.1:1 +passing +v1 +k=v\n");
-      assertThat(json(c.cli("services", "--json", "another"))).isEmpty();
-      JsonObject instance =
-          json(c.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();
-      assertThat(instance.get("Node").getAsString()).isEqualTo("shown");
-      assertThat(instance.getAsJsonObject("Attributes").get("k").getAsString()).isEqualTo("v");
-      b.cli("deregister", "x");
-    }
+    RunningAgent b = third("shown");
+    b.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
+    eventually(() -> c.cli("services").out().contains("api"));
+    assertThat(c.cli("services").out())
+        .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +ATTRIBUTES\n")
+        .containsPattern("api +x +shown +127.0.0.1:1 +passing +v1 +k=v\n");
+    assertThat(json(c.cli("services", "--json", "another"))).isEmpty();
+    JsonObject instance =
+        json(c.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();
+    assertThat(instance.get("Node").getAsString()).isEqualTo("shown");
+    assertThat(instance.getAsJsonObject("Attributes").get("k").getAsString()).isEqualTo("v");
+    b.cli("deregister", "x");
   }
 
   @Test
   void instance_is_browsed_as_rfc_6763_says() {
-    try (RunningAgent b = third("browsed")) {
-      b.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
-      eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
-      assertThat(UDP.answer(a, "_services._dns-sd._udp.dnssd.consul", Type.PTR))
-          .contains("_site._tcp.dnssd.consul.");
-      String instance = UDP.answer(a, "_site._tcp.dnssd.consul", Type.PTR).get(0);
-      assertThat(instance).endsWith("._site._tcp.dnssd.consul.");
-      assertThat(UDP.answer(a, instance, Type.SRV))
-          .singleElement()
-          .asString()
-          .startsWith("0 1 80 "); // no weights between instances of one name: there is one
-      assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("path=/x");
-    }
+    RunningAgent b = third("browsed");
+    b.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
+    eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
+    assertThat(UDP.answer(a, "_services._dns-sd._udp.dnssd.consul", Type.PTR))
+        .contains("_site._tcp.dnssd.consul.");
+    String instance = UDP.answer(a, "_site._tcp.dnssd.consul", Type.PTR).get(0);
+    assertThat(instance).endsWith("._site._tcp.dnssd.consul.");
+    assertThat(UDP.answer(a, instance, Type.SRV))
+        .singleElement()
+        .asString()
+        .startsWith("0 1 80 "); // no weights between instances of one name: there is one
+    assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("path=/x");
   }
 
   @Test
   void members_are_shown_as_text_and_json() {
-    try (RunningAgent b = third("tagged", "--tag", "role=db")) {
-      assertThat(a.cli("members").out())
-          .containsPattern("NAME +ADDRESS +STATUS +TAGS\n")
-          .containsPattern("tagged +" + b.gossip() + " +alive +.*role=db.*\n");
-      JsonObject tagged = member(a, "tagged").orElseThrow();
-      assertThat(tagged.getAsJsonObject("Tags").get("role").getAsString()).isEqualTo("db");
-    }
+    RunningAgent b = third("tagged", "--tag", "role=db");
+    assertThat(a.cli("members").out())
+        .containsPattern("NAME +ADDRESS +STATUS +TAGS\n")
+        .containsPattern("tagged +" + b.gossip() + " +alive +.*role=db.*\n");
+    JsonObject tagged = member(a, "tagged").orElseThrow();
+    assertThat(tagged.getAsJsonObject("Tags").get("role").getAsString()).isEqualTo("db");
   }
 
   @Test
   void leaving_ends_the_agent_with_0_and_its_services_are_gone() {
-    try (RunningAgent b = third("leaver")) {
-      b.cli("register", "--name", "short", "--port", "80");
-      eventually(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());
-      assertThat(b.cli("leave").out()).isEqualTo("the agent has left\n");
-      assertThat(b.awaitEnd()).isZero();
-      eventually(() -> status(a, "leaver") == LEFT && status(c, "leaver") == LEFT);
-      assertThat(a.cli("members").out()).containsPattern("leaver +\\S+ +left");
-      eventually(() -> UDP.answer(a, "short.service.consul", Type.A).isEmpty());
-    }
+    RunningAgent b = third("leaver");
+    b.cli("register", "--name", "short", "--port", "80");
+    eventually(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());
+    assertThat(b.cli("leave").out()).isEqualTo("the agent has left\n");
+    assertThat(b.awaitEnd()).isZero();
+    eventually(() -> status(a, "leaver") == LEFT && status(c, "leaver") == LEFT);
+    assertThat(a.cli("members").out()).containsPattern("leaver +\\S+ +left");
+    eventually(() -> UDP.answer(a, "short.service.consul", Type.A).isEmpty());
   }
 
   @Test
   @Interop
   void sigterm_leaves_gracefully_too() {
-    try (RunningAgent b = third("terminated")) {
-      b.terminate();
-      assertThat(b.awaitEnd()).isZero();
-      eventually(() -> status(a, "terminated") == LEFT);
-    }
+    RunningAgent b = third("terminated");
+    b.terminate();
+    assertThat(b.awaitEnd()).isZero();
+    eventually(() -> status(a, "terminated") == LEFT);
   }
 
   @Test

@@ -50,10 +50,13 @@ class DatacentersIT {
     api.deregister(member, "web");
     assertThat(srv(member, "web.service")).containsExactly("2 1 2 far.node.dc2.consul.");
     assertThat(api.get(member, "/v1/health/service/web?passing")).contains("dc2", "serfHealth");
-    assertThat(srv(member, "mail.service")).as("first query").hasSize(1);
-    assertThat(InProcessCommand.run(member, "services", "--dc", "dc2").out())
-        .contains("web", "mail")
-        .doesNotContain("private");
+    awaitSrv(member, "mail.service", "2 1 3 far.node.dc2.consul.");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(InProcessCommand.run(member, "services", "--dc", "dc2").out())
+                    .contains("web", "mail")
+                    .doesNotContain("private"));
     assertThat(InProcessCommand.run(gateway, "datacenters").out())
         .containsPattern("dc1 +local +2 +gateway")
         .containsPattern("dc2 +linked +1 +far +\\d+ ms")

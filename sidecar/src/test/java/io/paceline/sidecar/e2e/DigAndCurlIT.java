@@ -58,9 +58,7 @@ class DigAndCurlIT {
               new Source(a.http(), true, List.of("web", "db", "own")),
               new Source(b.http(), true, List.of("web", "db", "peer")),
               new Source(b.http(), false, List.of("web", "external"))));
-      assertThat(dig(a, "consul"))
-          .hasSize(2)
-          .containsExactlyInAnyOrderElementsOf(served(curl(a, "consul")));
+      compareServers(a, 2);
     }
   }
 
@@ -75,7 +73,7 @@ class DigAndCurlIT {
           List.of(
               new Source(b.http(), true, List.of("web", "peer")),
               new Source(consul.http(), false, List.of("web", "db", "legacy"))));
-      assertThat(dig(a, "consul")).as("the server").hasSize(1).isEqualTo(served(curl(a, "consul")));
+      compareServers(a, 1);
     }
   }
 
@@ -107,6 +105,12 @@ class DigAndCurlIT {
       }
       services.forEach(service -> compareService(agent, service));
     }
+  }
+
+  private void compareServers(RunningAgent agent, int count) {
+    await().untilAsserted(() -> assertThat(curl(agent, "consul")).hasSize(count));
+    assertThat(dig(agent, "consul"))
+        .containsExactlyInAnyOrderElementsOf(served(curl(agent, "consul")));
   }
 
   /** Only HTTP is waited for: from then on DNS has to agree. */

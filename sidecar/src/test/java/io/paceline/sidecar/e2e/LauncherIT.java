@@ -184,7 +184,8 @@ class LauncherIT {
 
       sh(host, "dpkg --remove paceline");
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
-      assertThat(sh(host, "journalctl -u paceline | tail -n 8")).contains("left the cluster");
+      await()
+          .until(() -> sh(host, "journalctl -u paceline | tail -n 8").contains("left the cluster"));
       assertThat(installedFiles(host))
           .contains("paceline.yaml", "/var/lib/paceline")
           .doesNotContain("/usr/");

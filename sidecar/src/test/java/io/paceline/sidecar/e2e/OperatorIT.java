@@ -125,10 +125,10 @@ class OperatorIT {
 
   @Test
   void query_is_acknowledged_by_the_targeted_members() {
-    String all = succeed(InProcessCommand.run(a, "query", "uptime", "--timeout", "1s"));
+    String all = succeed(InProcessCommand.run(a, "query", "uptime", "--timeout", "3s"));
     assertThat(all).contains("acknowledged by 2 members");
     String one =
-        succeed(InProcessCommand.run(a, "query", "uptime", "--node", "b", "--timeout", "1s"));
+        succeed(InProcessCommand.run(a, "query", "uptime", "--node", "b", "--timeout", "2s"));
     assertThat(one).contains("acknowledged by 1 member;");
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
@@ -79,7 +80,12 @@ class PageIT {
   void shows_linked_datacenters_and_where_a_service_is_served() {
     try (RunningAgent far = RunningAgent.start(directory, "far", "--dc=dc2", "--export=web");
         RunningAgent near = RunningAgent.start(directory, "near", "--join-wan", far.wan())) {
-      new CatalogCalls().register(far, "web-far", 80);
+      CatalogCalls api = new CatalogCalls();
+      api.register(far, "web-far", 80);
+      // Before the import, the browser would log a 500.
+      await()
+          .untilAsserted(
+              () -> assertThat(api.get(near, "/v1/paceline/choose/web")).contains("web-far"));
       browser.open("http://" + near.http() + "/ui/#/services/web");
       browser.awaitText("main", text -> text.contains("web-far"));
       assertThat(browser.text("main h2")).isEqualToIgnoringCase("Served by dc2");

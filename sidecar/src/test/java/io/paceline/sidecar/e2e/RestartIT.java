@@ -30,7 +30,8 @@ class RestartIT {
         agent.cli("register", "--name", "web", "--id", "w1", "--port", "80", "--attr", "k=v");
         eventually(() -> peer.cli("services").out().contains("w1"));
         // registrations are kept before they are confirmed, peers a moment after they are met
-        eventually(() -> Files.readString(Path.of(data, "peers")).contains(peer.gossip()));
+        Path peers = Path.of(data, "peers");
+        eventually(() -> Files.exists(peers) && Files.readString(peers).contains(peer.gossip()));
         agent.kill();
         eventually(() -> !peer.cli("services").out().contains("w1"));
       }

@@ -29,6 +29,11 @@ class SystemdIT {
     return system.run("journalctl", "-u", "paceline").out();
   }
 
+  /** The journal stores a line some time after it was written. */
+  private static void awaitLog(InitSystem system, String... inOrder) {
+    await().untilAsserted(() -> assertThat(log(system)).containsSubsequence(inOrder));
+  }
+
   private static boolean answers(InitSystem system) {
     return system
         .run("dig", "@127.0.0.1", "-p", "8600", "+time=1", "+tries=1", "+short", "unit.node.consul")
@@ -51,19 +56,19 @@ class SystemdIT {
       eventually(() -> system.property("NRestarts").equals("1") && answers(system));
 
       String second = system.property("MainPID");
+      awaitLog(system, "unit is up", "unit is up"); // DNS answers before the start has ended
       assertThat(system.run("systemctl", "reload", "paceline").err()).isEmpty();
-      eventually(() -> log(system).contains("nothing to reload"));
+      awaitLog(system, "nothing to reload");
       assertThat(system.property("MainPID")).isEqualTo(second);
 
       assertThat(system.run("systemctl", "restart", "paceline").err()).isEmpty();
       eventually(() -> answers(system));
-      assertThat(log(system))
-          .contains("stopping without leaving")
-          .doesNotContain("left the cluster", "status=130");
+      awaitLog(system, "stopping without leaving", "unit is up");
+      assertThat(log(system)).doesNotContain("left the cluster", "status=130");
 
       assertThat(system.run("systemctl", "stop", "paceline").exitCode()).isZero();
       assertThat(system.property("Result")).isEqualTo("success");
-      assertThat(log(system)).contains("left the cluster");
+      awaitLog(system, "left the cluster");
     }
   }
 
@@ -72,23 +77,19 @@ class SystemdIT {
     try (InitSystem system = InitSystem.start(directory)) {
       configure(system, "node: unit");
       system.run("systemctl", "start", "paceline");
-      eventually(() -> log(system).contains("unit is up"));
+      awaitLog(system, "unit is up");
       assertThat(system.run("/opt/paceline/bin/paceline", "leave").exitCode()).isZero();
       eventually(() -> system.property("ActiveState").equals("inactive"));
-      assertThat(log(system)).containsOnlyOnce("left the cluster");
 
       system.run("systemctl", "start", "paceline");
-      eventually(() -> answers(system));
+      awaitLog(system, "left the cluster", "unit is up");
+      assertThat(log(system)).containsOnlyOnce("left the cluster");
       // The first step of every shutdown; the later ones would take the journal away.
       String target =
           "[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n";
       system.run("sh", "-c", "printf '" + target + "' >/etc/systemd/system/down.target");
       assertThat(system.run("systemctl", "start", "down.target").err()).isEmpty();
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(log(system))
-                      .containsSubsequence("left the cluster", "left the cluster"));
+      awaitLog(system, "left the cluster", "left the cluster");
     }
   }
 
@@ -99,7 +100,7 @@ class SystemdIT {
       system.run("systemctl", "start", "paceline");
       eventually(() -> system.property("ActiveState").equals("failed"));
       assertThat(system.property("NRestarts")).isEqualTo("0");
-      assertThat(log(system)).contains("--key-file");
+      awaitLog(system, "--key-file");
     }
   }
 
@@ -115,10 +116,10 @@ class SystemdIT {
       system.run("systemctl", "daemon-reload");
       system.run("systemctl", "start", "paceline");
       eventually(() -> Integer.parseInt(system.property("NRestarts")) > 5);
-      assertThat(log(system)).contains("192.0.2.1");
+      awaitLog(system, "192.0.2.1");
 
       system.run("ip", "address", "add", "192.0.2.1/32", "dev", "lo");
-      eventually(() -> log(system).contains("unit is up: gossip 192.0.2.1:7946"));
+      awaitLog(system, "unit is up: gossip 192.0.2.1:7946");
     }
   }
 }
