@@ -232,6 +232,6 @@ class PacelineTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).until(condition);
+    await().until(condition);
   }
 }

@@ -64,7 +64,7 @@ final class ServiceCatalogContractTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
+    await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   abstract static class Contract {
@@ -124,7 +124,6 @@ final class ServiceCatalogContractTest {
       AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
       parts.add(catalog.watchAll(seen::set));
       await()
-          .atMost(PATIENCE)
           .untilAtomic(
               seen,
               now -> {

@@ -91,7 +91,7 @@ final class AgentlessRegistrationTest {
     register("a");
     hanging.addAll(servers.addresses());
     var waiting = registration.register(ServiceInstance.builder("web").port(0).id("b").build());
-    await().atMost(PATIENCE).until(() -> hung.get() > 0);
+    await().until(() -> hung.get() > 0);
     hanging.remove(ConsulAddress.parse("c"));
     assertThat(registration.leave(Duration.ZERO)).isTrue();
     assertThat(consul.hasNode("paceline-web-1")).isFalse();

@@ -100,7 +100,7 @@ final class ConsulAclInteropTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
+    await().pollInterval(Duration.ofMillis(50)).until(condition);
   }
 
   @Test

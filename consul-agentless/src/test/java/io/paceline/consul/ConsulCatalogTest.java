@@ -54,7 +54,7 @@ final class ConsulCatalogTest {
 
   private void awaitRequests(int more) {
     long before = queries();
-    await().atMost(Duration.ofSeconds(60)).until(() -> queries() >= before + more);
+    await().until(() -> queries() >= before + more);
   }
 
   /** The requests except for probes. */
@@ -99,7 +99,7 @@ final class ConsulCatalogTest {
     assertThat(catalog.lookup("web").entries()).as("the leader knows better").hasSize(1);
 
     server.script(ScriptedServer.always(200, "[]", "X-Consul-Index: 7"));
-    await().atMost(Duration.ofSeconds(60)).until(() -> catalog.lookup("web").isEmpty());
+    await().until(() -> catalog.lookup("web").isEmpty());
     assertThat(catalog.snapshot().node("n")).as("no instance, no node").isEmpty();
   }
 
@@ -126,7 +126,7 @@ final class ConsulCatalogTest {
     await().until(() -> queries() > 0);
     watch.close();
     watch.close();
-    await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
+    await().until(() -> server.openConnections() == 0);
     await()
         .until(
             () ->

@@ -107,9 +107,7 @@ class ConsulInteropTest {
   }
 
   private void awaitStatus(String status) {
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(consul.status(node(), liveness())).isEqualTo(status));
+    await().untilAsserted(() -> assertThat(consul.status(node(), liveness())).isEqualTo(status));
   }
 
   /**
@@ -123,7 +121,7 @@ class ConsulInteropTest {
     running = consul;
     servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
     // The last write of the server's own start, which may come after it is ready.
-    await().atMost(PATIENCE).until(() -> consul.log().contains("anti-entropy synced"));
+    await().until(() -> consul.log().contains("anti-entropy synced"));
   }
 
   @Test
@@ -164,7 +162,7 @@ class ConsulInteropTest {
       get(registration.register(service("a")));
       long settled = consul.raftWrites();
       long renewed = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-      await().atMost(PATIENCE).until(() -> System.nanoTime() - renewed > 0);
+      await().until(() -> System.nanoTime() - renewed > 0);
       assertThat(consul.status(node(), liveness())).as("renewed").isEqualTo("passing");
       assertThat(consul.raftWrites()).isEqualTo(settled);
     }
@@ -196,7 +194,7 @@ class ConsulInteropTest {
       get(registration.register(service("a")));
       FencedWrites alive = peerRecord();
       alive.turnCritical();
-      await().atMost(PATIENCE).until(() -> registration.state().incarnation() > 1);
+      await().until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
 
       ConsulException late =
@@ -269,9 +267,7 @@ class ConsulInteropTest {
   void node_of_an_agent_is_left_alone() throws Exception {
     consul.put("{\"Node\":\"" + node() + "\",\"Address\":\"10.0.0.3\"}", "catalog", "register");
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
-      await()
-          .atMost(PATIENCE)
-          .until(() -> registration.state().problem().orElse("").contains("another process"));
+      await().until(() -> registration.state().problem().orElse("").contains("another process"));
     }
     assertThat(consul.status(node(), liveness())).isEqualTo("none");
     assertThat(consul.get("catalog", "node", node()).isJsonObject()).as("after close").isTrue();
@@ -284,7 +280,6 @@ class ConsulInteropTest {
         ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       await() // or the first full state would have the instance already
-          .atMost(PATIENCE)
           .until(
               () ->
                   events.stream()
@@ -304,7 +299,6 @@ class ConsulInteropTest {
   private static <E> void awaitEvent(
       List<CatalogEvent> events, Class<E> type, Function<E, ServiceEntry> entry, int port) {
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 events.stream()
@@ -317,7 +311,7 @@ class ConsulInteropTest {
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
     ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
     try (ConsulCatalog catalog = ConsulCatalog.start(servers, all)) {
-      await().atMost(PATIENCE).until(() -> catalog.snapshot().services().size() > 0);
+      await().until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
       assertThat(catalog.snapshot().node("srv1")).isPresent();
@@ -358,13 +352,13 @@ class ConsulInteropTest {
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
         ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       get(registration.register(service("a")));
-      await().atMost(PATIENCE).until(() -> !catalog.lookup("s-" + member).isEmpty());
+      await().until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
-      await().atMost(PATIENCE).until(() -> registration.state().incarnation() > 1);
+      await().until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
       // every index began again: the watch must not wait for the old one
       get(registration.register(service("b")));
-      await().atMost(PATIENCE).until(() -> catalog.lookup("s-" + member).entries().size() == 2);
+      await().until(() -> catalog.lookup("s-" + member).entries().size() == 2);
     }
   }
 
@@ -383,13 +377,13 @@ class ConsulInteropTest {
       current(catalog, "consul");
       consul.pause();
       try {
-        await().atMost(PATIENCE).until(() -> catalog.lookup("consul").freshness().isStale());
+        await().until(() -> catalog.lookup("consul").freshness().isStale());
         assertThat(catalog.lookup("consul").freshness().age()).isPositive();
         assertThat(catalog.lookup("consul").entries()).hasSize(1);
       } finally {
         consul.resume();
       }
-      await().atMost(PATIENCE).until(() -> !catalog.lookup("consul").freshness().isStale());
+      await().until(() -> !catalog.lookup("consul").freshness().isStale());
     }
   }
 }

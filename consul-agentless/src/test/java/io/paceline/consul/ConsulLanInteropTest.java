@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
  */
 @Interop
 final class ConsulLanInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] KEY = new byte[32];
 
   private static @Nullable ConsulServer running;
@@ -231,12 +230,11 @@ final class ConsulLanInteropTest {
 
   private static void awaitStatus(ConsulServer server, String node, String status) {
     await(node + " is " + status)
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> server.status(node, "serfHealth").equals(status));
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(condition);
+    await().pollInterval(Duration.ofMillis(100)).until(condition);
   }
 }

@@ -152,7 +152,6 @@ final class ConsulTlsInteropTest {
           .hasMessageContaining("certification path");
       Files.write(ca, Files.readAllBytes(directory.resolve("consul-agent-ca.pem")));
       await()
-          .atMost(Duration.ofSeconds(60))
           .ignoreException(ConsulException.class)
           .until(() -> servers.group().call(READ).body().contains("srv1"));
     }

@@ -82,7 +82,6 @@ final class LargeCatalogInteropTest {
     List<ServiceEntry> expected =
         HealthAnswer.parse(consul.get("health", "service", service).toString());
     await()
-        .atMost(Duration.ofSeconds(40))
         .pollInterval(Duration.ofMillis(10))
         .until(() -> catalog.lookup(service).entries().equals(expected));
     System.out.printf("%s: %d ms%n", what, (System.nanoTime() - written) / 1_000_000);

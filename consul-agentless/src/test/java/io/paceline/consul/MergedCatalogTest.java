@@ -106,7 +106,7 @@ final class MergedCatalogTest {
   }
 
   private void awaitPorts(String service, Integer... ports) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(ports(service)).containsExactly(ports));
+    await().untilAsserted(() -> assertThat(ports(service)).containsExactly(ports));
   }
 
   @Test
@@ -195,7 +195,7 @@ final class MergedCatalogTest {
     merge(Set.of());
     awaitPorts("web", 80);
     Objects.requireNonNull(merged).retain("only-remote");
-    await().atMost(PATIENCE).until(() -> shown().service("only-remote").isAbsent());
+    await().until(() -> shown().service("only-remote").isAbsent());
 
     try (LinkedCatalog linked = linkedTo("only-remote")) {
       assertThat(linked.snapshot().preferred("only-remote", Failover.ANY).isUnknown()).isTrue();
@@ -243,9 +243,8 @@ final class MergedCatalogTest {
     Queue<ServiceView> shown = new ConcurrentLinkedQueue<>();
     try (GossipNode peer = join("peer", REGISTERS)) {
       peer.catalog().register(API).join();
-      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      await().until(() -> !node.catalog().lookup("api").isEmpty());
       await()
-          .atMost(PATIENCE)
           .until(
               () ->
                   node.metrics().join().stream()
@@ -256,7 +255,7 @@ final class MergedCatalogTest {
           .watchLoaded(snapshot -> shown.add(snapshot.service("api")), Runnable::run);
       peer.shutdown();
     }
-    await().atMost(PATIENCE).until(() -> shown.stream().anyMatch(ServiceView::isEmpty));
+    await().until(() -> shown.stream().anyMatch(ServiceView::isEmpty));
     assertThat(shown.stream().filter(ServiceView::isEmpty).findFirst())
         .get()
         .matches(ServiceView::isUnknown);
@@ -270,12 +269,12 @@ final class MergedCatalogTest {
     mergeNamesOfConsul(withGossipServices);
     try (GossipNode peer = join("peer", REGISTERS)) {
       peer.catalog().register(API).join();
-      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      await().until(() -> !node.catalog().lookup("api").isEmpty());
       awaitPorts("api", 80);
 
       peer.catalog().deregister(API.id()).join();
 
-      await().atMost(PATIENCE).until(() -> shown().service("api").isAbsent());
+      await().until(() -> shown().service("api").isAbsent());
       assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
     }
   }
@@ -286,7 +285,7 @@ final class MergedCatalogTest {
     merge(Set.of("api"));
     GossipNode peer = join("peer", REGISTERS);
     try (peer) {
-      await().atMost(PATIENCE).until(() -> Objects.requireNonNull(merged).lookup("api").isAbsent());
+      await().until(() -> Objects.requireNonNull(merged).lookup("api").isAbsent());
 
       node.leave().join();
 
@@ -301,12 +300,11 @@ final class MergedCatalogTest {
       boolean withGossipServices) throws IOException {
     try (GossipNode peer = join("peer", REGISTERS)) {
       peer.catalog().register(API).join();
-      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(withGossipServices);
 
       assertThat(current(Objects.requireNonNull(consul), "api").isAbsent()).isTrue();
       await()
-          .atMost(PATIENCE)
           .until(() -> shown().service("api").freshness().reason().contains("not reached Consul"));
 
       server.put("api", "paceline-peer", 80);
@@ -318,7 +316,7 @@ final class MergedCatalogTest {
   void lookup_waits_for_a_copy_that_is_about_to_reach_consul() throws IOException {
     try (GossipNode peer = join("peer", REGISTERS)) {
       peer.catalog().register(API).join();
-      await().atMost(PATIENCE).until(() -> !node.catalog().lookup("api").isEmpty());
+      await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(false);
       long askedAt = System.nanoTime();
 
@@ -330,7 +328,6 @@ final class MergedCatalogTest {
                       shown().service("api").isEmpty()
                           && Duration.ofNanos(System.nanoTime() - askedAt).toSeconds() == 0);
       await()
-          .atMost(PATIENCE)
           .until(() -> shown().service("api").freshness().reason().contains("not reached Consul"));
       server.put("api", "paceline-peer", 80);
 
@@ -353,7 +350,7 @@ final class MergedCatalogTest {
     GossipNode peer =
         GossipNode.start(
             GossipConfig.local(name).bind("127.0.0.1", 0).tags(tags).seeds(seed).build());
-    await().atMost(PATIENCE).until(() -> node.member(name).isPresent());
+    await().until(() -> node.member(name).isPresent());
     return peer;
   }
 

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
  */
 @Interop
 final class MirrorInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final SharedServices SHARED = SharedServices.of(List.of("web", "legacy"));
   private static final String LEGACY =
       "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"ID\":\"l1\",\"Service\":\"legacy\","
@@ -172,7 +171,7 @@ final class MirrorInteropTest {
     awaitTrue(() -> consul.log().contains("anti-entropy synced")); // the server's own last write
     long settled = consul.raftWrites();
     long later = System.nanoTime() + Duration.ofSeconds(3).toNanos();
-    await().atMost(PATIENCE).until(() -> System.nanoTime() - later > 0);
+    await().until(() -> System.nanoTime() - later > 0);
     assertThat(consul.raftWrites()).isEqualTo(settled);
     assertThat(in(c.catalog(), "legacy")).hasSize(1);
     assertThat(inConsul("legacy")).hasSize(1);
@@ -248,6 +247,6 @@ final class MirrorInteropTest {
   }
 
   private static void awaitTrue(Condition condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition::holds);
+    await().pollInterval(Duration.ofMillis(50)).until(condition::holds);
   }
 }

@@ -59,7 +59,7 @@ final class ScriptedCatalog implements AutoCloseable {
   }
 
   static ConditionFactory eventually() {
-    return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(10));
+    return Awaitility.await().pollInterval(Duration.ofMillis(10));
   }
 
   /** Looks a service up until it is current. */

@@ -108,7 +108,6 @@ class DnsOverTlsTest {
       Files.write(files.certificate(), Files.readAllBytes(renewed.certificate()));
       Files.write(files.key(), Files.readAllBytes(renewed.key()));
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () -> {
                 try (SSLSocket late = connect(server)) {
@@ -124,7 +123,7 @@ class DnsOverTlsTest {
     try (DnsServer server = start();
         Socket plain = open(server.tlsAddress().orElseThrow())) {
       assertThatThrownBy(() -> resolve(plain, WEB)).isInstanceOf(IOException.class);
-      await().atMost(PATIENCE).until(() -> server.statistics().tlsHandshakesFailed() == 1);
+      await().until(() -> server.statistics().tlsHandshakesFailed() == 1);
       assertThat(server.statistics().tcpQueries()).isZero();
     }
   }
@@ -169,7 +168,7 @@ class DnsOverTlsTest {
       try (Socket last = open(address)) {
         assertWeb(resolve(first, WEB));
         assertWeb(resolve(second, WEB));
-        await().atMost(PATIENCE).until(() -> server.statistics().connections() == 203);
+        await().until(() -> server.statistics().connections() == 203);
         assertThat(server.statistics().tlsHandshakesFailed()).isLessThan(100);
         server.close();
         assertThat(last.getInputStream().read()).isEqualTo(-1);

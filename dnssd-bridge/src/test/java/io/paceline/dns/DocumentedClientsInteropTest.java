@@ -16,7 +16,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -172,7 +171,6 @@ class DocumentedClientsInteropTest {
     String curl = RealProgram.CURL.path().toString();
     var requests = List.of(curl, "-s", "--http1.0", "--unix-socket", socket(), "http://web/[1-4]");
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () ->
                 assertThat(Output.of(requests).lines())

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -91,9 +90,7 @@ class ForwarderTest {
   }
 
   private void assertForwards() throws IOException, InterruptedException {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> dig("_web._tcp.service.consul", "SRV").equals(WEB));
+    Awaitility.await().until(() -> dig("_web._tcp.service.consul", "SRV").equals(WEB));
     assertThat(dig("_web._tcp.service.consul", "SRV", "+tcp")).isEqualTo(WEB);
     assertThat(dig("web.service.consul", "A")).containsExactly("10.0.0.1", "10.0.0.3", "10.0.0.5");
     assertThat(dig("web.service.consul", "AAAA")).isEmpty();
@@ -205,9 +202,7 @@ class ForwarderTest {
   @Test
   void bind_forwards_a_part_of_the_domain() throws Exception {
     startBind("service.consul");
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> dig("_web._tcp.service.consul", "SRV").equals(WEB));
+    Awaitility.await().until(() -> dig("_web._tcp.service.consul", "SRV").equals(WEB));
     for (String name : List.of("web.service.consul", "service.consul")) {
       assertThat(dig(name, "AAAA", "+noshort", "+noall", "+comments"))
           .anyMatch(line -> line.contains("status: NOERROR"));

@@ -18,7 +18,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -75,7 +74,6 @@ class HaproxyTest {
       Process haproxy = start(server.address().getPort());
       try {
         Awaitility.await()
-            .atMost(Duration.ofSeconds(30))
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> servers().size() == 100);
         List<String> found = servers();
@@ -122,7 +120,6 @@ class HaproxyTest {
 
   private void awaitServers(List<String> expected) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .ignoreExceptionsInstanceOf(IOException.class) // its socket is not there yet
         .untilAsserted(() -> assertThat(servers()).isEqualTo(expected));
   }

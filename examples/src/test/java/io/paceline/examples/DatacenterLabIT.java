@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +33,6 @@ class DatacenterLabIT {
 
   private static void type(Shell.Job lab, String commands, String response) throws IOException {
     lab.process().outputWriter().append(commands).append('\n').flush();
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() -> assertThat(lab.output().strip()).endsWith(response));
+    await().untilAsserted(() -> assertThat(lab.output().strip()).endsWith(response));
   }
 }

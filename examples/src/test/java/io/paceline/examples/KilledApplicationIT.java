@@ -74,11 +74,7 @@ class KilledApplicationIT {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await()
-        .pollInSameThread()
-        .pollInterval(Duration.ofMillis(3))
-        .atMost(Duration.ofSeconds(60))
-        .until(condition);
+    await().pollInSameThread().pollInterval(Duration.ofMillis(3)).until(condition);
   }
 
   private static String get(Peer agent, String path) throws IOException {

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CatalogRestartsTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogRestartsTest.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int ROUNDS = Integer.getInteger("paceline.rounds", 5);
 
   private final long seed = new Random().nextLong();
@@ -105,7 +104,6 @@ final class CatalogRestartsTest {
     }
     for (GossipNode node : running) {
       await("seed " + seed + ", round " + round + ", at " + node.name())
-          .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(10))
           .untilAsserted(() -> assertThat(shown(node)).isEqualTo(expected));
     }

@@ -61,9 +61,7 @@ final class ClusterSecurityTest {
   }
 
   private static void awaitMembers(GossipNode node, String... names) {
-    await("members of " + node.name())
-        .atMost(PATIENCE)
-        .until(() -> names(node).equals(List.of(names)));
+    await("members of " + node.name()).until(() -> names(node).equals(List.of(names)));
   }
 
   private static List<String> names(GossipNode node) {

@@ -11,7 +11,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 /** The metrics of real nodes, as they are and in a registry of Micrometer. */
 @Timeout(120)
 final class GossipMetersTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final List<GossipNode> nodes = new ArrayList<>();
 
@@ -61,7 +59,6 @@ final class GossipMetersTest {
     }
 
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () -> {
               assertThat(metric(a, "paceline.gossip.members", Map.of("status", "alive")))
@@ -109,7 +106,6 @@ final class GossipMetersTest {
       stranger.send(new DatagramPacket(new byte[] {99}, 1, a.address()));
     }
     await()
-        .atMost(PATIENCE)
         .until(
             () -> {
               assertThat(registry.get("paceline.gossip.health").gauge().value()).isNotNaN();
@@ -133,7 +129,7 @@ final class GossipMetersTest {
     new GossipMeters(a).bindTo(registry);
 
     String name = "paceline.gossip.round.trip";
-    await().atMost(PATIENCE).until(() -> registry.get(name).functionTimer().count() > 0);
+    await().until(() -> registry.get(name).functionTimer().count() > 0);
     assertThat(registry.get(name).functionTimer().totalTime(TimeUnit.NANOSECONDS)).isPositive();
     assertThat(registry.get(name + ".bucket").tag("le", "+Inf").functionCounter().count())
         .isPositive();
@@ -157,7 +153,7 @@ final class GossipMetersTest {
     GossipNode far = start(GossipConfig.local("far").tag("dc", "west").wan(wan.build()));
     wan.join(List.of("127.0.0.1:" + far.wan().address().orElseThrow().getPort()));
     GossipNode near = start(GossipConfig.local("near").wan(wan.build()));
-    await().atMost(PATIENCE).until(() -> !near.wan().datacenters().isEmpty());
+    await().until(() -> !near.wan().datacenters().isEmpty());
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new GossipMeters(near).bindTo(registry);
 
@@ -168,7 +164,6 @@ final class GossipMetersTest {
 
     far.shutdown();
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () -> {
               assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);

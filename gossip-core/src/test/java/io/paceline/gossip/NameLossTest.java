@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** A name conflict between two nodes, on real sockets. */
 class NameLossTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private record Losses(Queue<InetSocketAddress> winners) implements MembershipListener {
     @Override
@@ -45,7 +44,7 @@ class NameLossTest {
           GossipNode.start(twin(ports[1]).seeds(PeerAddress.of(winner).toString()).build())) {
         Losses losses = new Losses(new ConcurrentLinkedQueue<>());
         second.listen(losses, Runnable::run);
-        await().atMost(PATIENCE).until(() -> !losses.winners().isEmpty());
+        await().until(() -> !losses.winners().isEmpty());
         assertThat(losses.winners()).containsExactly(winner);
         assertThat(second.nameConflictWinner()).contains(winner);
         ServiceInstance web = ServiceInstance.builder("web").port(80).build();
@@ -55,7 +54,7 @@ class NameLossTest {
                 "the name \"twin\" belongs to the process at " + PeerAddress.of(winner));
         Losses late = new Losses(new ConcurrentLinkedQueue<>());
         second.listen(late, Runnable::run);
-        await().atMost(PATIENCE).until(() -> !late.winners().isEmpty());
+        await().until(() -> !late.winners().isEmpty());
       }
       assertThat(first.nameConflictWinner()).isEmpty();
     }

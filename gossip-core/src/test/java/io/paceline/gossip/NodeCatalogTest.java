@@ -65,7 +65,6 @@ final class NodeCatalogTest {
 
   private static void awaitHealth(GossipNode at, HealthStatus status, String output) {
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 at.catalog().lookup("web").entries().stream()
@@ -115,7 +114,7 @@ final class NodeCatalogTest {
             .deregisterAfter(OFTEN)
             .build();
     owner.catalog().register(web(), List.of(check)).join();
-    await().atMost(PATIENCE).until(() -> owner.catalog().lookup("web").isEmpty());
+    await().until(() -> owner.catalog().lookup("web").isEmpty());
     assertThat(owner.catalog().registrations()).isEmpty();
   }
 
@@ -238,10 +237,10 @@ final class NodeCatalogTest {
       String seed = "127.0.0.1:" + silent.getLocalPort();
       nodes.add(GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build()));
       catalog = nodes.get(0).catalog();
-      await().atMost(PATIENCE).until(() -> !catalog.load("web").isDone());
+      await().until(() -> !catalog.load("web").isDone());
       assertThat(catalog.load("web")).succeedsWithin(PATIENCE);
     }
-    await().atMost(PATIENCE).until(() -> catalog.load("web").isDone());
+    await().until(() -> catalog.load("web").isDone());
     assertThat(catalog.lookup("web").isUnknown()).isTrue();
   }
 
@@ -284,7 +283,7 @@ final class NodeCatalogTest {
         .isEqualTo(started);
     owner.shutdown();
     GossipNode again = start("owner", Optional.of(directory));
-    await().atMost(PATIENCE).until(() -> !again.catalog().registrations().isEmpty());
+    await().until(() -> !again.catalog().registrations().isEmpty());
     assertThat(again.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
         .isEqualTo(started);
     long restart = System.currentTimeMillis();
@@ -329,7 +328,7 @@ final class NodeCatalogTest {
   }
 
   private static void awaitPassing(GossipNode node) {
-    await().atMost(PATIENCE).until(() -> shown(node).health() == HealthStatus.PASSING);
+    await().until(() -> shown(node).health() == HealthStatus.PASSING);
   }
 
   /** A directory in the place of the temporary file: no write can succeed, as on a full disk. */
@@ -363,7 +362,7 @@ final class NodeCatalogTest {
             .interval(OFTEN)
             .build();
     owner.catalog().register(web(), List.of(check)).join();
-    await().atMost(PATIENCE).until(() -> !threads.isEmpty());
+    await().until(() -> !threads.isEmpty());
     assertThat(threads.get(0)).isEqualTo("paceline-threads-checks");
     owner.shutdown();
     assertThat(Thread.getAllStackTraces().keySet())

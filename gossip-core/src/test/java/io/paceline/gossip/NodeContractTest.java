@@ -46,14 +46,12 @@ final class NodeContractTest {
 
   private GossipNode peerOf(GossipNode node) throws IOException {
     GossipNode peer = start(config("peer").seeds("127.0.0.1:" + node.address().getPort()));
-    await().atMost(PATIENCE).until(() -> node.members().size() == 2 && peer.members().size() == 2);
+    await().until(() -> node.members().size() == 2 && peer.members().size() == 2);
     return peer;
   }
 
   private static void awaitLeft(GossipNode observer, String name) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> observer.member(name).orElseThrow().status() == MemberStatus.LEFT);
+    await().until(() -> observer.member(name).orElseThrow().status() == MemberStatus.LEFT);
   }
 
   private static boolean isStopped(GossipNode node) {
@@ -127,7 +125,7 @@ final class NodeContractTest {
     a.listen(event -> {}, task -> a.close()); // the event loop calls the executor
 
     awaitLeft(peer, "a");
-    await().atMost(PATIENCE).until(() -> isStopped(a));
+    await().until(() -> isStopped(a));
   }
 
   @Test
@@ -150,7 +148,7 @@ final class NodeContractTest {
     QueryProgress finished = a.query(request.payload(Bytes.utf8("2")).build(), progress::add).get();
     gate.complete(null);
 
-    await().atMost(PATIENCE).until(() -> handled.size() == 2 && progress.size() == 2);
+    await().until(() -> handled.size() == 2 && progress.size() == 2);
     assertThat(handled).containsExactly("1", "2");
     assertThat(progress).containsExactly(QueryProgress.Acknowledged.of("a"), finished);
   }

@@ -47,8 +47,8 @@ final class NodeDrainTest {
     GossipNode peer = start(config("peer"));
     owner.catalog().register(WEB).join();
     peer.join(List.of("127.0.0.1:" + owner.address().getPort())).join();
-    await().atMost(MINUTE).until(() -> !peer.catalog().lookup("web").isEmpty());
-    await().atMost(MINUTE).until(() -> owner.catalog().snapshot().freshness().isCurrent());
+    await().until(() -> !peer.catalog().lookup("web").isEmpty());
+    await().until(() -> owner.catalog().snapshot().freshness().isCurrent());
     return peer;
   }
 

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 /** Queries, key operations and member operations, with real nodes on loopback. */
 @Timeout(120)
 final class NodeOperationsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OTHER_KEY = "sixteen bytes no".getBytes(StandardCharsets.US_ASCII);
 
@@ -69,9 +68,7 @@ final class NodeOperationsTest {
 
   private static void awaitMembers(int count, GossipNode... seenBy) {
     for (GossipNode node : seenBy) {
-      await(node.name() + " knows " + count)
-          .atMost(PATIENCE)
-          .until(() -> node.members().size() == count);
+      await(node.name() + " knows " + count).until(() -> node.members().size() == count);
     }
   }
 
@@ -102,7 +99,7 @@ final class NodeOperationsTest {
 
     assertThat(finished.acknowledged()).containsExactlyInAnyOrder("b", "c");
     assertThat(finished.responses()).containsOnlyKeys("b").containsEntry("b", Bytes.utf8("b"));
-    await().atMost(PATIENCE).until(() -> progress.size() == 4);
+    await().until(() -> progress.size() == 4);
     assertThat(progress)
         .contains(Acknowledged.of("b"), Acknowledged.of("c"), Responded.of("b", Bytes.utf8("b")))
         .endsWith(finished);
@@ -277,15 +274,12 @@ final class NodeOperationsTest {
     GossipNode c = start("c", a);
     awaitMembers(3, a, b, c);
     a.forceLeave("b", false).join();
-    await()
-        .atMost(PATIENCE)
-        .until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
+    await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
     assertThatThrownBy(() -> a.forceLeave("absent-member", false).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("absent-member");
     b.shutdown();
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 a.member("b").orElseThrow().status() == MemberStatus.FAILED
@@ -293,7 +287,7 @@ final class NodeOperationsTest {
 
     a.forceLeave("b", false).join();
     assertThat(a.member("b").orElseThrow().status()).isEqualTo(MemberStatus.LEFT);
-    await().atMost(PATIENCE).until(() -> c.member("b").orElseThrow().status() == MemberStatus.LEFT);
+    await().until(() -> c.member("b").orElseThrow().status() == MemberStatus.LEFT);
 
     c.forceLeave("b", true).join();
     awaitMembers(2, c, a);
@@ -309,9 +303,7 @@ final class NodeOperationsTest {
     awaitMembers(2, a, b);
     assertThat(a.suspicionHistory("b").join()).isEmpty();
     b.shutdown();
-    await()
-        .atMost(PATIENCE)
-        .until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
+    await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
 
     List<SuspicionEvent> why = a.suspicionHistory("b").join();
 
@@ -332,7 +324,7 @@ final class NodeOperationsTest {
     GossipNode b = start("b", a);
     GossipNode c = start("c", a);
 
-    await().atMost(PATIENCE).until(() -> a.coordinates().join().size() == 3);
+    await().until(() -> a.coordinates().join().size() == 3);
 
     assertThat(a.rtt("b", "c").join().orElseThrow())
         .isBetween(Duration.ZERO, Duration.ofSeconds(1));

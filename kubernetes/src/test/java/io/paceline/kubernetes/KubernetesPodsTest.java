@@ -131,7 +131,7 @@ class KubernetesPodsTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(PATIENCE).pollInterval(ofMillis(20)).until(condition);
+    Awaitility.await().pollInterval(ofMillis(20)).until(condition);
   }
 
   @Test
@@ -241,10 +241,7 @@ class KubernetesPodsTest {
         new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
       FutureTask<String> list = new FutureTask<>(() -> server.list(pod -> {}));
       // Leaves a connection open, so that the time limit of connecting plays no part.
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .ignoreExceptions()
-          .until(() -> !server.list(pod -> {}).isEmpty());
+      Awaitility.await().ignoreExceptions().until(() -> !server.list(pod -> {}).isEmpty());
 
       api.freezeStorage(true);
       try {

@@ -51,7 +51,7 @@ class BuiltInSeedsTest {
   }
 
   private static void awaitSize(Paceline member, int size) {
-    await().atMost(PATIENCE).until(() -> member.node().members().size() == size);
+    await().until(() -> member.node().members().size() == size);
   }
 
   private static String newKey() {
@@ -135,10 +135,10 @@ class BuiltInSeedsTest {
     var hanging = new CommandSeeds(script("echo $$ >" + file + "; while :; do :; done"));
     Thread caller = new Thread(new FutureTask<>(() -> hanging.seeds(SELF)));
     caller.start();
-    await().atMost(PATIENCE).until(() -> Files.readString(file).endsWith("\n"));
+    await().until(() -> Files.readString(file).endsWith("\n"));
     long pid = Long.parseLong(Files.readString(file).strip());
     caller.interrupt();
-    await().atMost(PATIENCE).until(() -> ProcessHandle.of(pid).isEmpty());
+    await().until(() -> ProcessHandle.of(pid).isEmpty());
   }
 
   @Test
@@ -155,9 +155,7 @@ class BuiltInSeedsTest {
       Paceline other = start(Paceline.builder().join("mdns").key(newKey()));
 
       assertThat(other.catalog().ready()).succeedsWithin(PATIENCE);
-      await()
-          .atMost(PATIENCE)
-          .until(() -> a.node().metrics().join().toString().contains("UNDECRYPTABLE"));
+      await().until(() -> a.node().metrics().join().toString().contains("UNDECRYPTABLE"));
       assertThat(other.node().members()).hasSize(1);
       assertThat(a.node().members()).hasSize(2);
     } finally {

@@ -37,7 +37,7 @@ class TestClusterTest {
     TestNode orders = cluster.startStub("orders");
     InetSocketAddress stub = stubOf(orders);
     assertThat(response(request(stub))).startsWith("HTTP/1.1 200").endsWith("orders-1");
-    await().atMost(PATIENCE).until(() -> count(shop, "watches_opened") > 0);
+    await().until(() -> count(shop, "watches_opened") > 0);
 
     orders.crash();
     assertThatThrownBy(() -> request(stub)).isInstanceOf(ConnectException.class);
@@ -101,7 +101,7 @@ class TestClusterTest {
   void a_crash_behind_a_partition_breaks_no_watch(TestCluster cluster) {
     TestNode shop = cluster.start("shop");
     TestNode orders = cluster.startStub("orders");
-    await().atMost(PATIENCE).until(() -> count(shop, "watches_opened") > 0);
+    await().until(() -> count(shop, "watches_opened") > 0);
 
     cluster.partition(orders);
     orders.crash();
@@ -187,7 +187,6 @@ class TestClusterTest {
     }
     await()
         .pollInSameThread()
-        .atMost(PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(Thread.getAllStackTraces().keySet())

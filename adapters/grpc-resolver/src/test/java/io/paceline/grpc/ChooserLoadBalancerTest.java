@@ -264,6 +264,6 @@ class ChooserLoadBalancerTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(condition);
+    await().pollInterval(Duration.ofMillis(1)).until(condition);
   }
 }

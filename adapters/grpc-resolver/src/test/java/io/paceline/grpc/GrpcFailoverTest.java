@@ -17,7 +17,6 @@ import io.paceline.testkit.TestCluster;
 import io.paceline.testkit.TestClusterExtension;
 import io.paceline.testkit.TestNode;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(180)
 @ExtendWith(TestClusterExtension.class)
 class GrpcFailoverTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int CALLS = 20;
 
   private final List<Runnable> closers = new ArrayList<>();
@@ -87,7 +85,6 @@ class GrpcFailoverTest {
 
   private void awaitAnswers(String... servers) {
     await("calls are answered by " + List.of(servers))
-        .atMost(PATIENCE)
         .ignoreException(StatusRuntimeException.class)
         .until(() -> answers().equals(Set.of(servers)));
   }

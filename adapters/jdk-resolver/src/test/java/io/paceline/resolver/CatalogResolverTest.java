@@ -12,7 +12,6 @@ import io.paceline.testkit.TestClusterExtension;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @SuppressWarnings("AddressSelection") // that is what is tested
 @ExtendWith(TestClusterExtension.class)
 class CatalogResolverTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private GossipNode owner;
   private GossipNode reader;
@@ -57,7 +55,6 @@ class CatalogResolverTest {
 
   private void awaitInstances(int count) {
     await("orders at the reader")
-        .atMost(PATIENCE)
         .until(() -> reader.catalog().lookup("orders").entries().size() == count);
   }
 

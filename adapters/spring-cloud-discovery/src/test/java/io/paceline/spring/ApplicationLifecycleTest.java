@@ -88,12 +88,12 @@ class ApplicationLifecycleTest {
       assertThat(isOffered(discovery)).as("when ready again").isTrue();
 
       AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
-      await("hidden while DOWN").atMost(PATIENCE).until(() -> !isOffered(discovery));
+      await("hidden while DOWN").until(() -> !isOffered(discovery));
       AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
       AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
       assertThat(isOffered(discovery)).as("ready, but DOWN").isFalse();
       AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
-      await("offered when UP").atMost(PATIENCE).until(() -> isOffered(discovery));
+      await("offered when UP").until(() -> isOffered(discovery));
     }
   }
 

@@ -92,7 +92,6 @@ class SpringApplicationTest {
   private static void awaitInstances(
       ConfigurableApplicationContext context, String service, int count) {
     await(count + " of " + service)
-        .atMost(PATIENCE)
         .ignoreException(ServiceUnknownException.class)
         .until(() -> instances(context, service).size() == count);
   }
@@ -126,7 +125,6 @@ class SpringApplicationTest {
     awaitInstances(shop, "orders", 0);
     var node = shop.getBean(PacelineLifecycle.class).paceline().node();
     await("the leave, which follows the deregistration")
-        .atMost(PATIENCE)
         .until(() -> node.member(name).orElseThrow().status() == MemberStatus.LEFT);
   }
 
@@ -142,7 +140,7 @@ class SpringApplicationTest {
   void heartbeats_report_service_changes_and_health_reports_members() {
     ConfigurableApplicationContext shop = start("shop");
     AtomicInteger heard = shop.getBean(Heartbeats.class).heard;
-    await("the first heartbeat").atMost(PATIENCE).until(() -> heard.get() > 0);
+    await("the first heartbeat").until(() -> heard.get() > 0);
     assertThat(health(shop)).contains("\"up\":1");
 
     ConfigurableApplicationContext orders = joined(shop, "orders");
@@ -152,12 +150,12 @@ class SpringApplicationTest {
     registry.register(
         PacelineRegistration.of(
             io.paceline.catalog.ServiceInstance.builder("admin").port(1).build(), "127.0.0.1"));
-    await("a heartbeat for admin").atMost(PATIENCE).until(() -> heard.get() > before);
+    await("a heartbeat for admin").until(() -> heard.get() > before);
     awaitInstances(shop, "admin", 1);
 
     assertThat(health(shop)).contains("\"status\":\"UP\"", "\"up\":2", "\"services\":3");
     shop.close();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(health(orders)).contains("UNKNOWN"));
+    await().untilAsserted(() -> assertThat(health(orders)).contains("UNKNOWN"));
   }
 
   private static @Nullable String health(ConfigurableApplicationContext context) {
@@ -198,7 +196,7 @@ class SpringApplicationTest {
         start("shop", "paceline.zone=eu-1", "paceline.discovery.prefer-zone=true");
     ConfigurableApplicationContext near = joined(shop, "orders", "paceline.zone=eu-1");
     joined(shop, "orders", "paceline.zone=eu-2");
-    await("both are known").atMost(PATIENCE).until(() -> entries(shop).size() == 2);
+    await("both are known").until(() -> entries(shop).size() == 2);
     assertThat(instances(shop, "orders"))
         .extracting(ServiceInstance::getPort)
         .containsExactly(port(near));
@@ -234,7 +232,6 @@ class SpringApplicationTest {
                     .build()))
         .join();
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(catalog.lookup("checked").entries())

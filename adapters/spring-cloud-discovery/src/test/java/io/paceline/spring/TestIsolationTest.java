@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.Paceline;
 import io.paceline.gossip.GossipConfig;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -79,7 +78,7 @@ class TestIsolationTest {
     @Test
     void joins_them_and_is_customized(@Autowired PacelineLifecycle lifecycle) {
       String name = lifecycle.paceline().name();
-      await().atMost(Duration.ofSeconds(60)).until(() -> cluster.node().member(name).isPresent());
+      await().until(() -> cluster.node().member(name).isPresent());
       assertThat(lifecycle.paceline().datacenter()).isEqualTo("customized");
     }
   }

@@ -98,7 +98,7 @@ final class HttpTransportTest {
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
       brief.execute(server.address(), READ, new Cancellation());
 
-      await().atMost(LONG).until(() -> server.openConnections() == 0);
+      await().until(() -> server.openConnections() == 0);
     }
   }
 

@@ -82,7 +82,6 @@ class AgentRegistrationTest {
       peer.join(agent);
       String shown =
           await()
-              .atMost(PATIENCE)
               .until(
                   () -> peer.get("/v1/catalog/service/web").body().utf8(),
                   body -> body.contains(tag));
@@ -169,7 +168,7 @@ class AgentRegistrationTest {
   }
 
   private void awaitCheck(String id, String expected) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(check(id)).isEqualTo(expected));
+    await().untilAsserted(() -> assertThat(check(id)).isEqualTo(expected));
   }
 
   private String check(String id) {

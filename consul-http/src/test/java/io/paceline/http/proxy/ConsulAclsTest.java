@@ -1,6 +1,5 @@
 package io.paceline.http.proxy;
 
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -83,7 +82,6 @@ class ConsulAclsTest {
     try (TestAgent peer = new TestAgent("b")) {
       peer.join(agent);
       await()
-          .atMost(1, MINUTES)
           .untilAsserted(
               () ->
                   assertThat(peer.get("/v1/health/service/web").body().utf8())

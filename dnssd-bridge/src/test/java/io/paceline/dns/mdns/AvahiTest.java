@@ -13,7 +13,6 @@ import io.paceline.testing.SystemdResolved;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -60,7 +59,7 @@ class AvahiTest {
 
   /** The timeout is below every TTL, so nothing vanishes without a goodbye. */
   private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
+    Awaitility.await().untilAsserted(assertion);
   }
 
   /** Waits until {@code avahi-browse -rt} has resolved instances as {@code NAME HOST PORT}. */

@@ -78,10 +78,7 @@ class BrowserTest implements MdnsOutbox {
   private void receive(PacketSource from, Message message) throws IOException {
     byte[] packet = message.toWire();
     browser.onMessage(now, from, MdnsMessage.parse(packet), packet);
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(1))
-        .atMost(Duration.ofSeconds(60))
-        .until(browser::isIdle);
+    Awaitility.await().pollInterval(Duration.ofMillis(1)).until(browser::isIdle);
     responseAt = now;
     responseWallMillis = System.currentTimeMillis();
   }

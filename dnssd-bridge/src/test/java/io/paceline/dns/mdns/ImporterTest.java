@@ -41,7 +41,6 @@ class ImporterTest {
     Awaitility.await()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () -> {
               importer.reconcile(now, scan);

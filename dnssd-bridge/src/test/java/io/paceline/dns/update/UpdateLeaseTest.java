@@ -103,7 +103,7 @@ class UpdateLeaseTest {
       server.apply("add a._web._tcp TXT lease=1s");
     }
     try (var server = stored(UpdateConfig.builder().noDefaultLease())) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> server.registrations().isEmpty());
+      await().until(() -> server.registrations().isEmpty());
     }
   }
 

@@ -308,9 +308,7 @@ class UpdateTest {
     try (var peer = new UpdatableServer("n2")) {
       peer.apply("add remote._web._tcp SRV 0 0 1 n2.node");
       peer.node.join(List.of(NetUtil.toSocketAddressString(server.node.address())));
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> server.query("_web._tcp", Type.PTR).size() == 3);
+      await().until(() -> server.query("_web._tcp", Type.PTR).size() == 3);
 
       for (String name : List.of("web@n1._web._tcp", "remote._web._tcp")) {
         String add = "add " + name + " SRV 0 0 1 host";

@@ -141,7 +141,6 @@ final class FaultsOfMemberlistInteropTest {
 
       // the victim refutes: it takes some tries to get in between
       await("the agent is deceived")
-          .atMost(Duration.ofSeconds(60))
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {

@@ -13,7 +13,6 @@ import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -96,7 +95,7 @@ final class Ipv6InteropTest {
       awaitStatus(node, name, MemberStatus.ALIVE);
     }
     first.fireEvent("deploy", "1");
-    await().atMost(Duration.ofSeconds(30)).until(() -> count(node, "user.events") == 1);
+    await().until(() -> count(node, "user.events") == 1);
 
     second.kill();
     awaitStatus(node, "second", MemberStatus.FAILED);
@@ -130,7 +129,7 @@ final class Ipv6InteropTest {
         .hasToString(seed(LOOPBACK, six));
     assertThat(PeerAddress.of(six.member("serf4").orElseThrow().address())).hasToString(seed);
     // each has probed each of the others directly
-    await().atMost(Duration.ofSeconds(60)).until(() -> rtts(four) == 3 && rtts(six) == 3);
+    await().until(() -> rtts(four) == 3 && rtts(six) == 3);
     for (GossipNode node : List.of(four, six)) {
       assertThat(count(node, "faults", "member advertises an address that it does not send from"))
           .as("of the other family")

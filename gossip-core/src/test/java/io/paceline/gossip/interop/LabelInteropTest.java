@@ -167,7 +167,7 @@ final class LabelInteropTest {
   }
 
   private static void awaitCount(GossipNode node, String name, Map<String, String> tags) {
-    await(name + " " + tags).atMost(PATIENCE).until(() -> count(node, name, tags) > 0);
+    await(name + " " + tags).until(() -> count(node, name, tags) > 0);
   }
 
   private static long count(GossipNode node, String name, Map<String, String> tags) {

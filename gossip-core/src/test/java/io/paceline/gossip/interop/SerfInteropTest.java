@@ -284,9 +284,7 @@ final class SerfInteropTest {
 
       node.fireEvent("rollback", "1.2.2".getBytes(StandardCharsets.UTF_8), false).join();
 
-      await()
-          .atMost(PATIENCE)
-          .until(() -> agent.logLines().stream().anyMatch(line -> line.contains("rollback")));
+      await().until(() -> agent.logLines().stream().anyMatch(line -> line.contains("rollback")));
     }
   }
 
@@ -321,12 +319,8 @@ final class SerfInteropTest {
       node.setTags(Map.of("role", "cache")).join();
       agent.setTag("role", "queue");
 
-      await()
-          .atMost(PATIENCE)
-          .until(() -> "cache".equals(agent.member("node").orElseThrow().tags().get("role")));
-      await()
-          .atMost(PATIENCE)
-          .until(() -> "queue".equals(node.member("agent").orElseThrow().tags().get("role")));
+      await().until(() -> "cache".equals(agent.member("node").orElseThrow().tags().get("role")));
+      await().until(() -> "queue".equals(node.member("agent").orElseThrow().tags().get("role")));
     }
   }
 
@@ -339,7 +333,7 @@ final class SerfInteropTest {
       SerfAgent first = cluster.agent("twin");
       GossipNode second = cluster.node("twin", config -> config.seeds(first.seed()));
 
-      await().atMost(PATIENCE).until(() -> !first.isRunning());
+      await().until(() -> !first.isRunning());
 
       assertThat(second.nameConflictWinner()).isEmpty();
     }

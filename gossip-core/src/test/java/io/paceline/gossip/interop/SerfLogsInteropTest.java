@@ -53,9 +53,7 @@ final class SerfLogsInteropTest {
       }
 
       node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> !other.catalog().lookup("web").entries().isEmpty());
+      await().until(() -> !other.catalog().lookup("web").entries().isEmpty());
       node.setTags(Map.of("role", "web")).join();
       other.fireEvent("deploy", new byte[0], false).join();
       awaitPushPull(agents, List.of(node, other));

@@ -178,7 +178,7 @@ final class SerfOperationsInteropTest {
     for (int i = 1; i <= 4; i++) {
       agent.runSuccessfully("event", "-coalesce=true", "fold", "v" + i);
     }
-    await().atMost(PATIENCE).until(() -> received.stream().anyMatch(isFold("v4")));
+    await().until(() -> received.stream().anyMatch(isFold("v4")));
     // an event that arrives by push/pull has no coalesce flag
     assertThat(received).filteredOn(UserEvent::coalesce).as("folded").hasSizeLessThan(4);
     listening.close();
@@ -188,9 +188,7 @@ final class SerfOperationsInteropTest {
     }
     node.fireEvent("deploy", "single".getBytes(StandardCharsets.UTF_8), false).join();
     for (String name : List.of("agent", "other")) {
-      await()
-          .atMost(PATIENCE)
-          .until(() -> linesOf(eventsOf(name)).containsAll(List.of("single", "v4")));
+      await().until(() -> linesOf(eventsOf(name)).containsAll(List.of("single", "v4")));
       assertThat(linesOf(eventsOf(name))).as(name).hasSizeLessThan(5);
     }
   }
@@ -242,7 +240,6 @@ final class SerfOperationsInteropTest {
   private String keys(String operation, String expected) {
     Pattern pattern = Pattern.compile(expected);
     return await()
-        .atMost(PATIENCE)
         .until(
             () -> agent.run("keys", operation),
             output -> output.exitCode() == 0 && pattern.matcher(output.text()).find())
@@ -251,17 +248,16 @@ final class SerfOperationsInteropTest {
 
   private static KeyringReport untilAllRespond(
       Supplier<CompletableFuture<KeyringReport>> operation) {
-    return await().atMost(PATIENCE).until(() -> operation.get().join(), KeyringReport::isComplete);
+    return await().until(() -> operation.get().join(), KeyringReport::isComplete);
   }
 
   // ---- coordinates ----
 
   @Test
   void round_trips_are_estimated_in_both_implementations() throws IOException {
-    await().atMost(PATIENCE).until(() -> node.rtt("agent", "other").join().isPresent());
+    await().until(() -> node.rtt("agent", "other").join().isPresent());
     assertThat(node.rtt("node", "agent").join().orElseThrow()).isPositive();
     await()
-        .atMost(PATIENCE)
         .until(() -> agent.run("rtt", "node", "other").text().contains("Estimated node <-> other"));
     assertThat(node.coordinates().join()).containsOnlyKeys("agent", "other", "node");
   }
@@ -292,7 +288,6 @@ final class SerfOperationsInteropTest {
     // Repeated until it takes effect: nothing repairs a lost prune, and agents waste transmissions
     // on the dead.
     await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> {
@@ -300,7 +295,6 @@ final class SerfOperationsInteropTest {
               return agent.member("first").isEmpty();
             });
     await()
-        .atMost(PATIENCE)
         .until(
             () -> {
               agent.runSuccessfully("force-leave", "-prune", "second");
@@ -314,12 +308,12 @@ final class SerfOperationsInteropTest {
     GossipNode twin = node("agent");
     BlockingQueue<String> lost = new LinkedBlockingQueue<>();
     twin.listen(new NameLost(lost), executor);
-    await().atMost(PATIENCE).until(() -> !lost.isEmpty());
+    await().until(() -> !lost.isEmpty());
     assertThat(agent.isRunning()).isTrue();
 
     SerfAgent twinAgent = agent("node");
     twinAgent.run("join", other.seed()); // it may end before the tool has its answer
-    await().atMost(PATIENCE).until(() -> !twinAgent.isRunning());
+    await().until(() -> !twinAgent.isRunning());
     agent.awaitStatus("node", "alive");
     MixedCluster.awaitStatus(node, "agent", MemberStatus.ALIVE);
     assertThat(agent.member("node").orElseThrow().address()).isEqualTo(MixedCluster.seed(node));

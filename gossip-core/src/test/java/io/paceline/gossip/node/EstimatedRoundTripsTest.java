@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class EstimatedRoundTripsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final GossipTuning EAGER =
       GossipTuning.local().probe(Duration.ofMillis(400), Duration.ofMillis(350)).build();
 
@@ -107,7 +106,7 @@ final class EstimatedRoundTripsTest {
     // If the near member joined first, the far one could end up exactly between the two others,
     // which is a local minimum of Vivaldi.
     joinAndRegister(far, a);
-    await().atMost(PATIENCE).until(() -> a.catalog().roundTrips().seconds("far") > 0.1);
+    await().until(() -> a.catalog().roundTrips().seconds("far") > 0.1);
     joinAndRegister(near, a);
     ServiceChooser web =
         a.catalog()
@@ -115,14 +114,13 @@ final class EstimatedRoundTripsTest {
             .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
             .build();
 
-    await().atMost(PATIENCE).until(() -> a.catalog().lookup("web").entries().size() == 2);
-    await().atMost(PATIENCE).until(() -> nodes(web.selection().entries()).equals(List.of("near")));
+    await().until(() -> a.catalog().lookup("web").entries().size() == 2);
+    await().until(() -> nodes(web.selection().entries()).equals(List.of("near")));
 
     RoundTrips roundTrips = a.catalog().roundTrips();
     RoundTrips fromFar = a.catalog().roundTrips("far");
     // On a busy machine, delayed pings distort coordinates and can cause false failures.
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () -> {
               double toFar = roundTrips.seconds("far");
@@ -139,7 +137,7 @@ final class EstimatedRoundTripsTest {
             });
     assertThat(roundTrips.seconds("a")).isZero();
     near.shutdown();
-    await().atMost(PATIENCE).until(() -> nodes(web.selection().entries()).equals(List.of("far")));
+    await().until(() -> nodes(web.selection().entries()).equals(List.of("far")));
   }
 
   /** Member a at the origin, and b this many milliseconds away. */

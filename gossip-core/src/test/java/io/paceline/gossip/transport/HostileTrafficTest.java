@@ -86,7 +86,7 @@ final class HostileTrafficTest {
   void a_leaked_buffer_is_found() {
     try (BufferLeaks leaks = new BufferLeaks()) {
       leak();
-      await().atMost(LONG).until(() -> !leaks.found().isEmpty());
+      await().until(() -> !leaks.found().isEmpty());
     }
   }
 
@@ -112,7 +112,7 @@ final class HostileTrafficTest {
     for (Socket socket : slow) {
       socket.getOutputStream().write(promiseOfUserMessage(MEBIBYTE));
     }
-    await().atMost(Duration.ofSeconds(30)).until(() -> slow.stream().noneMatch(this::takesAByte));
+    await().until(() -> slow.stream().noneMatch(this::takesAByte));
     node.awaitFault("stream closed: its message took too long");
     node.assertAnswers();
     node.assertBackToWhereItWas();
@@ -144,7 +144,7 @@ final class HostileTrafficTest {
   void of_500_connections_128_are_kept_and_the_others_rejected() throws IOException {
     RunningEngine node = node(WireOptions.plain(), LONG);
     List<Socket> crowd = connect(node, 500);
-    await().atMost(LONG).until(() -> node.faults("stream refused: too many at once") >= 372);
+    await().until(() -> node.faults("stream refused: too many at once") >= 372);
     assertThat(node.driver.peerStreams()).isLessThanOrEqualTo(128);
     node.assertAnswers();
     for (Socket socket : crowd) {
@@ -210,7 +210,7 @@ final class HostileTrafficTest {
     for (int i = 0; i < 3; i++) {
       throwAt(node, bomb);
     }
-    await().atMost(LONG).until(() -> node.faults("malformed stream: TOO_LARGE") == 3);
+    await().until(() -> node.faults("malformed stream: TOO_LARGE") == 3);
     node.assertAnswers();
     node.assertBackToWhereItWas();
   }

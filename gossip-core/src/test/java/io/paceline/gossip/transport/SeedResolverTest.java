@@ -66,7 +66,7 @@ class SeedResolverTest {
     try (SeedResolver resolver = resolver(PATIENCE.multipliedBy(2), stuck)) {
       IntStream.range(0, 20).forEach(i -> resolve(resolver, "provider"));
       assertThat(resolve(resolver, "127.0.0.1:1")).succeedsWithin(PATIENCE);
-      await().atMost(PATIENCE).until(() -> gate.getQueueLength() == 1);
+      await().until(() -> gate.getQueueLength() == 1);
       gate.release();
     }
   }
@@ -86,7 +86,6 @@ class SeedResolverTest {
     try (SeedResolver resolver = resolver(Duration.ofMillis(100), slow)) {
       // On a busy host, the limit may pass before a call begins.
       await()
-          .atMost(PATIENCE)
           .until(
               () ->
                   resolve(resolver, "provider").join().equals(Found.NOTHING)

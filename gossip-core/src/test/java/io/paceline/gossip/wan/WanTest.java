@@ -445,6 +445,6 @@ final class WanTest {
   }
 
   private static void await(BooleanSupplier condition) {
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition::getAsBoolean);
+    Awaitility.await().until(condition::getAsBoolean);
   }
 }

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Agents between gossip and a real Consul server that also has a service of its own. */
 @Interop
 class AgentConsulInteropTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static ConsulProcess consul;
 
@@ -89,7 +88,7 @@ class AgentConsulInteropTest {
   }
 
   private static void awaitTrue(java.util.concurrent.Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
+    await().pollInterval(Duration.ofMillis(50)).until(condition);
   }
 
   @Test

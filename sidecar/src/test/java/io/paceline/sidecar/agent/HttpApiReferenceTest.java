@@ -23,7 +23,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Locale;
@@ -166,7 +165,6 @@ class HttpApiReferenceTest {
   private void awaitResponse(String operation, String rest, String text) {
     await()
         .pollInSameThread()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertThat(call(200, operation, rest, "")).contains(text));
   }
 

@@ -32,7 +32,6 @@ import org.xbill.DNS.Type;
 @Timeout(60)
 @Interop // the proxy needs other loopback addresses
 final class NearAnswersTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -56,9 +55,9 @@ final class NearAnswersTest {
         seed,
         2);
 
-    await().atMost(PATIENCE).until(() -> ports(agent, "10.0.0.1").equals(List.of(1, 2)));
-    await().atMost(PATIENCE).until(() -> ports(agent, DelayingUdpProxy.BEGIN).equals(List.of(2)));
-    await().atMost(PATIENCE).until(() -> ports(agent, "127.0.0.1").equals(List.of(1)));
+    await().until(() -> ports(agent, "10.0.0.1").equals(List.of(1, 2)));
+    await().until(() -> ports(agent, DelayingUdpProxy.BEGIN).equals(List.of(2)));
+    await().until(() -> ports(agent, "127.0.0.1").equals(List.of(1)));
   }
 
   private <T extends AutoCloseable> T opened(T closeable) {

@@ -192,9 +192,7 @@ class PassThroughInteropTest {
     assertThat(as(shop, agent, "PUT", "agent/check/pass/service:shop", "").statusCode())
         .isEqualTo(200);
 
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> consul.get("/v1/health/checks/shop").contains("passing"));
+    await().until(() -> consul.get("/v1/health/checks/shop").contains("passing"));
     for (String path :
         List.of(
             "health/service/shop",
@@ -207,9 +205,7 @@ class PassThroughInteropTest {
             "catalog/node-services/paceline-full",
             "agent/services",
             "agent/checks")) {
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> as(shop, agent, "GET", path, "").body().contains("shop"));
+      await().until(() -> as(shop, agent, "GET", path, "").body().contains("shop"));
       HttpResponse<String> hidden = as(other, agent, "GET", path, "");
       assertThat(hidden.statusCode()).as(path).isEqualTo(200);
       assertThat(hidden.body()).as(path).doesNotContain("shop");
@@ -264,7 +260,6 @@ class PassThroughInteropTest {
     consul.put("/v1/catalog/deregister", "{\"Node\":\"paceline-owners\"}");
     try (Agent second = Agents.start("owners", options)) {
       await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () ->
                   assertThat(consul.get("/v1/catalog/node/paceline-" + second.name()))
@@ -331,7 +326,6 @@ class PassThroughInteropTest {
     Callable<Integer> status = () -> asRoot("GET", watch + "&wait=1ms", "").statusCode();
     List<Socket> clients = new ArrayList<>();
     await()
-        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(1))
         .until(
             () -> {

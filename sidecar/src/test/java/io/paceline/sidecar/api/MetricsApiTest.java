@@ -13,7 +13,6 @@ import io.paceline.http.routing.HttpCaller;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,7 @@ class MetricsApiTest {
       port = earlier.address().getPort(); // free for both UDP and TCP
     }
     try (GossipNode node = node(port, port)) {
-      await().atMost(Duration.ofSeconds(60)).until(() -> readiness(node) == 200);
+      await().until(() -> readiness(node) == 200);
     }
   }
 
@@ -34,9 +33,7 @@ class MetricsApiTest {
   void an_agent_that_has_reached_no_seed_is_not_ready() throws IOException {
     try (GossipNode node = node(0, 1)) {
       assertThat(readiness(node)).isEqualTo(503);
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> get(node, "/readyz", "*/*").body().utf8().startsWith("no seed"));
+      await().until(() -> get(node, "/readyz", "*/*").body().utf8().startsWith("no seed"));
     }
   }
 

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.sidecar.agent.Agent;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,6 @@ class DrainCommandTest {
         Agent peer = Agents.start("b", "--join 127.0.0.1:" + owner.gossipAddress().getPort())) {
       assertThat(run(owner, "register --name web --port 80")).isZero();
       await()
-          .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
           .until(
               () -> get(peer, "/readyz").equals("ready\n") && get(peer, PASSING).contains("web"));

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * deregister services. {@code -Dpaceline.rounds=50} runs the number of rounds in the requirements.
  */
 final class CatalogRestartsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int ROUNDS = Integer.getInteger("paceline.rounds", 3);
   private static final int RESTARTED = 2;
 
@@ -103,7 +102,6 @@ final class CatalogRestartsIT {
     }
     for (RunningAgent agent : agents) {
       await("seed " + seed + ", round " + round + ", at " + agent.name())
-          .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(20))
           .untilAsserted(() -> assertThat(api.shown(agent)).isEqualTo(expected));
     }

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of services and their checks when an agent with a data directory is killed. */
 class ChecksRestartIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir Path directory;
 
@@ -80,9 +78,7 @@ class ChecksRestartIT {
       assertThat(check(again, "_service_maintenance:log").get("Notes").getAsString())
           .isEqualTo("upgrade");
       for (String id : new String[] {"db-tcp", "db-grpc"}) {
-        await()
-            .atMost(PATIENCE)
-            .until(() -> check(again, id).get("Output").getAsString().contains("refused"));
+        await().until(() -> check(again, id).get("Output").getAsString().contains("refused"));
       }
       put(again, "check/warn/ttl", "");
       assertThat(check(again, "ttl").get("Status").getAsString()).isEqualTo("warning");
@@ -120,7 +116,7 @@ class ChecksRestartIT {
     };
     defineWeb(files, "first");
     try (RunningAgent agent = RunningAgent.start(directory, "a", options)) {
-      await().atMost(PATIENCE).until(() -> checkIds(agent).contains("first"));
+      await().until(() -> checkIds(agent).contains("first"));
       put(
           agent,
           "check/register",
@@ -132,7 +128,7 @@ class ChecksRestartIT {
     }
     defineWeb(files, "third");
     try (RunningAgent again = RunningAgent.start(directory, "a", options)) {
-      await().atMost(PATIENCE).until(() -> checkIds(again).contains("third"));
+      await().until(() -> checkIds(again).contains("third"));
       assertThat(checkIds(again)).containsExactlyInAnyOrder("third", "added");
     }
   }

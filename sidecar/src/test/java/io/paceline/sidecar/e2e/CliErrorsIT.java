@@ -179,6 +179,6 @@ class CliErrorsIT {
   }
 
   private static void eventually(java.util.concurrent.Callable<Boolean> condition) {
-    await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(100)).until(condition);
+    await().pollInterval(Duration.ofMillis(100)).until(condition);
   }
 }

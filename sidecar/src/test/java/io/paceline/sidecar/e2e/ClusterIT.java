@@ -35,7 +35,6 @@ import org.xbill.DNS.Type;
  * of each test's own.
  */
 class ClusterIT {
-  private static final Duration KNOWN_MAX = Duration.ofSeconds(60);
   private static final int ALIVE = 1; // Serf's numbers
   private static final int LEFT = 3;
 
@@ -235,6 +234,6 @@ class ClusterIT {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(KNOWN_MAX).pollInterval(Duration.ofMillis(100)).until(condition);
+    await().pollInterval(Duration.ofMillis(100)).until(condition);
   }
 }

@@ -7,7 +7,6 @@ import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +69,6 @@ class ConsulTemplateIT {
 
   private static void awaitText(Path file, String text) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> Files.readString(file), text::equals);
   }

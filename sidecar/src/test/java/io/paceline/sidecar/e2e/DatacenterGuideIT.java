@@ -8,7 +8,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -44,7 +43,7 @@ class DatacenterGuideIT {
 
     shell(linkGuide.block("Renew the certificates", "sh"));
     linkGuide.blocks("Replace the CA", "sh").forEach(this::shell);
-    await().atMost(Duration.ofMinutes(1)).until(() -> paris.log().contains("reloaded TLS files"));
+    await().until(() -> paris.log().contains("reloaded TLS files"));
     awaitListed(paris, list, "berlin +linked");
 
     // The link of the old CA is closed about now, so berlin may be unable to say goodbye.
@@ -104,7 +103,6 @@ class DatacenterGuideIT {
 
   private static void awaitListed(RunningAgent agent, String command, String pattern) {
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () ->
                 assertThat(cli(agent, command))

@@ -10,7 +10,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -98,9 +97,7 @@ class DatacentersIT {
       awaitSrv(old, "web.service", "2 1 2 moved.node.dc2.consul.");
 
       api.register(old, "{\"Name\": \"later\"}"); // shows that the mirror has run since the import
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> consul.get("/v1/catalog/services").contains("later"));
+      await().until(() -> consul.get("/v1/catalog/services").contains("later"));
       assertThat(consul.get("/v1/catalog/services")).doesNotContain("web");
       assertThat(srv(moved, "web.service.dc1")).isEmpty();
 
@@ -143,7 +140,6 @@ class DatacentersIT {
 
   private void awaitStale(RunningAgent agent, String name, String target) {
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () -> {
               Message response = UDP.query(agent, name + ".consul", Type.SRV);
@@ -156,7 +152,6 @@ class DatacentersIT {
 
   private void awaitSrv(RunningAgent agent, String name, String... records) {
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertThat(srv(agent, name)).as(agent::log).containsExactly(records));
   }
 }

@@ -118,7 +118,6 @@ class DigAndCurlIT {
     List<Instance> expected =
         registered.keySet().stream().filter(one -> one.service().equals(service)).toList();
     await()
-        .atMost(Duration.ofSeconds(60))
         .pollDelay(Duration.ZERO)
         .untilAsserted(
             () -> assertThat(curl(agent, service)).containsExactlyInAnyOrderElementsOf(expected));

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a new user tries with agents on one host. */
 class FirstStepsIT {
-  private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
 
   @TempDir static Path directory;
 
@@ -36,14 +34,14 @@ class FirstStepsIT {
     try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
       assertThat(InProcessCommand.run(second, "join", agent.gossip()).out())
           .contains("joined through");
-      await().atMost(CHANGE_MAX).until(() -> run("members").out().contains("second"));
+      await().until(() -> run("members").out().contains("second"));
     }
   }
 
   @Test
   void second_agent_with_the_same_name_ends_and_names_the_option(@TempDir Path other) {
     try (RunningAgent peer = RunningAgent.start(directory, "peer", "--join", agent.gossip())) {
-      await().atMost(CHANGE_MAX).until(() -> run("members").out().contains(peer.name()));
+      await().until(() -> run("members").out().contains(peer.name()));
       try (RunningAgent twin = RunningAgent.start(other, "laptop", "--join", agent.gossip())) {
         assertThat(twin.awaitEnd()).isEqualTo(9);
         assertThat(twin.log()).contains("another name with --node");
@@ -84,7 +82,7 @@ class FirstStepsIT {
   }
 
   private static void awaitWeb(String status) {
-    await().atMost(CHANGE_MAX).until(() -> run("services", "web").out().contains(status));
+    await().until(() -> run("services", "web").out().contains(status));
   }
 
   private static Result run(String... words) {

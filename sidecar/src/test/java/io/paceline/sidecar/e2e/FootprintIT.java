@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FootprintIT {
   private static final int RUNS = 5;
   private static final int PORT = 8600;
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
 
   /** {@code consul. SOA}: always there, with or without services. */
   private static final byte[] QUERY = {
@@ -93,7 +92,6 @@ class FootprintIT {
       socket.connect(new InetSocketAddress(InetAddress.getByName(ip), PORT));
       socket.setSoTimeout(1);
       await()
-          .atMost(ANSWER_MAX)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(2)) // the resolution of the metric
           .failFast("the agent has ended", () -> !agent.isAlive())

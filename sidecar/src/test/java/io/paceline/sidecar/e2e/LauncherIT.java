@@ -14,7 +14,6 @@ import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")
 @Interop
 class LauncherIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir static Path directory;
 
@@ -68,9 +66,7 @@ class LauncherIT {
                 "--consul-ca-file",
                 authority)) {
       assertThat(agent.cli("register", "--name", "web", "--port", "80").exitCode()).isZero();
-      await()
-          .atMost(PATIENCE)
-          .until(() -> consul.get("/v1/catalog/service/web").contains("\"ServicePort\": 80"));
+      await().until(() -> consul.get("/v1/catalog/service/web").contains("\"ServicePort\": 80"));
     }
   }
 
@@ -101,7 +97,6 @@ class LauncherIT {
       assertThat(PacelineJar.finish(kdig).exitCode()).as("with the old certificate").isNotZero();
       ca.issue("dns.example", Algorithm.rsa2048); // overwrites the files
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () ->
                   assertThat(PacelineJar.finish(kdig).out())
@@ -128,7 +123,7 @@ class LauncherIT {
 
       Files.writeString(keys, Files.readString(renewed.key()));
       PacelineJar.finish(new ProcessBuilder("sh", "-c", "kill -HUP " + agent.pid()));
-      await().atMost(PATIENCE).until(() -> agent.log().contains("reloaded the DNS update keys"));
+      await().until(() -> agent.log().contains("reloaded the DNS update keys"));
       assertThat(old.send(port, "zone dnssd.consul", add)).contains("BADSIG");
       assertThat(renewed.send(port, add)).isEmpty();
     }
@@ -207,9 +202,7 @@ class LauncherIT {
 
   /** Returns its process ID. */
   private static String awaitAgent(InitSystem host) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> host.run("paceline", "members").out().contains("packaged"));
+    await().until(() -> host.run("paceline", "members").out().contains("packaged"));
     return host.property("MainPID");
   }
 

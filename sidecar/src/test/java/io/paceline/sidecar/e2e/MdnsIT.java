@@ -7,7 +7,6 @@ import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,6 @@ class MdnsIT {
 
       String dig = RealProgram.DIG.path().toString();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () ->
                   assertThat(

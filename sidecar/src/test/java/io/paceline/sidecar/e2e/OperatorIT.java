@@ -292,6 +292,6 @@ class OperatorIT {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(200)).until(condition);
+    await().pollInterval(Duration.ofMillis(200)).until(condition);
   }
 }

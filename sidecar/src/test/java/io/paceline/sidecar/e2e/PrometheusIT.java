@@ -50,7 +50,6 @@ class PrometheusIT {
       Process prometheus = start(CONFIG.replace("AGENT", agent.http()));
       try {
         await()
-            .atMost(Duration.ofSeconds(60))
             .pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(PrometheusIT::scraped, List.of("consul_sd a-1 up", "http_sd a-1 up")::equals);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Interop // SIGTERM
 final class RollingUpgradeIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int MEMBERS = Integer.getInteger("paceline.members", 3);
   private static final int SERVICES = 20;
 
@@ -85,7 +84,6 @@ final class RollingUpgradeIT {
     agents.get(index).awaitEnd();
     agents.set(index, start(index));
     await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
@@ -100,7 +98,6 @@ final class RollingUpgradeIT {
 
   private void awaitAll(Set<String> all) {
     await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> agents.stream().allMatch(agent -> api.shown(agent).equals(all)));
   }

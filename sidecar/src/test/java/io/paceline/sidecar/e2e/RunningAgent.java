@@ -75,7 +75,6 @@ final class RunningAgent implements AutoCloseable {
   private static Matcher awaitBanner(Process process, Path out, Path log) throws IOException {
     try {
       return await()
-          .atMost(UP_MAX)
           .pollInterval(Duration.ofMillis(20))
           .failFast("the agent ended", () -> !process.isAlive())
           .until(
@@ -91,7 +90,6 @@ final class RunningAgent implements AutoCloseable {
     try {
       URL readyz = URI.create("http://" + http() + "/readyz").toURL();
       await()
-          .atMost(UP_MAX)
           .pollInterval(Duration.ofMillis(20))
           .until(() -> ((HttpURLConnection) readyz.openConnection()).getResponseCode() == 200);
       return this;

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,6 @@ import org.springframework.web.client.ResourceAccessException;
 @Timeout(180)
 class EmbeddedConsulTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final ConditionFactory EVENTUALLY = await().atMost(PATIENCE);
   private static final String DISCOVERY = "spring.cloud.consul.discovery.";
 
   private static ConfigurableApplicationContext shop;
@@ -86,7 +84,7 @@ class EmbeddedConsulTest {
             DISCOVERY + "metadata.team=blue",
             DISCOVERY + "health-check-interval=1s")) {
       List<ServiceInstance> found =
-          EVENTUALLY.until(() -> instances("orders"), list -> !list.isEmpty());
+          await().until(() -> instances("orders"), list -> !list.isEmpty());
       assertThat(found).extracting(ServiceInstance::getInstanceId).containsExactly("orders-1");
       assertThat(found.get(0).getMetadata()).containsEntry("team", "blue");
       assertThat(found.get(0).getUri())
@@ -96,21 +94,21 @@ class EmbeddedConsulTest {
           .singleElement()
           .satisfies(check -> assertThat(check.getOutput()).contains("200"));
     }
-    EVENTUALLY.until(() -> instances("orders").isEmpty());
+    await().until(() -> instances("orders").isEmpty());
   }
 
   @Test
   void an_application_with_a_heartbeat_is_found_unless_it_is_out_of_service() {
     ConsulServiceRegistry registry = shop.getBean(ConsulServiceRegistry.class);
     ConsulRegistration registration = shop.getBean(ConsulRegistration.class);
-    EVENTUALLY.until(() -> instances("shop").size() == 1);
+    await().until(() -> instances("shop").size() == 1);
 
     registry.setStatus(registration, "OUT_OF_SERVICE");
     assertThat(registry.getStatus(registration)).isEqualTo("OUT_OF_SERVICE");
     assertThat(instances("shop")).isEmpty();
 
     registry.setStatus(registration, "UP");
-    EVENTUALLY.until(() -> instances("shop").size() == 1);
+    await().until(() -> instances("shop").size() == 1);
   }
 
   @Test
@@ -159,7 +157,7 @@ class EmbeddedConsulTest {
     FutureTask<List<HealthService>> query = new FutureTask<>(() -> watchUntilFound("billing"));
     Thread watcher = new Thread(query);
     watcher.start();
-    EVENTUALLY.until(() -> watcher.getState() == Thread.State.WAITING);
+    await().until(() -> watcher.getState() == Thread.State.WAITING);
 
     consul.agentServiceRegister(null, service("billing"));
     assertThat(query).succeedsWithin(PATIENCE).satisfies(found -> assertThat(found).hasSize(1));
@@ -174,11 +172,12 @@ class EmbeddedConsulTest {
     assertThat(consul.getCatalogService("shop").getBody()).hasSize(1);
 
     consul.eventFire("deploy", "v2", "v2");
-    EVENTUALLY.untilAsserted(
-        () ->
-            assertThat(consul.eventList(null, null, null, null, null).getBody())
-                .extracting(Event::getName)
-                .containsExactly("deploy"));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(consul.eventList(null, null, null, null, null).getBody())
+                    .extracting(Event::getName)
+                    .containsExactly("deploy"));
   }
 
   @Test

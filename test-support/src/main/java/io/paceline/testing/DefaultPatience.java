@@ -1,0 +1,18 @@
+package io.paceline.testing;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Lets every {@code await()} wait for a minute. Awaitility's own 10 s are too short on a busy
+ * machine, and only a test that fails waits for the whole time. JUnit finds this listener as a
+ * service.
+ */
+public final class DefaultPatience implements TestExecutionListener {
+  @Override
+  public void testPlanExecutionStarted(TestPlan plan) {
+    Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+  }
+}
