@@ -82,6 +82,20 @@ final class ConsulFreshnessTest {
   }
 
   @Test
+  void leader_confirms_a_first_lookup_that_follows_the_failure_of_another() {
+    catalog.close();
+    faultAtBoth(Fault.FAILING);
+    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    catalog.load("web").join();
+    eventually().until(() -> requests("/service/web") > 1); // the first one has failed
+    faultAtBoth(Fault.NONE);
+
+    current(catalog, "other");
+
+    assertThat(requests("/service/other?consistent")).isPositive();
+  }
+
+  @Test
   void service_that_acls_hide_is_unknown() {
     first.deny("web");
     second.deny("web");
@@ -102,7 +116,11 @@ final class ConsulFreshnessTest {
   }
 
   private int probes() {
-    return first.requests("/health/node/").size() + second.requests("/health/node/").size();
+    return requests("/health/node/");
+  }
+
+  private int requests(String containing) {
+    return first.requests(containing).size() + second.requests(containing).size();
   }
 
   @ParameterizedTest

@@ -6,9 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -29,6 +36,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,6 +318,65 @@ final class MergedCatalogTest {
 
       server.put("api", "paceline-peer", 80);
       assertThat(current(Objects.requireNonNull(merged), "api").entries()).hasSize(1);
+    }
+  }
+
+  @Test
+  void copy_is_omitted_when_its_owner_moves_to_another_address() {
+    server.put("api", "paceline-peer", 80);
+    MovingPeer peers = new MovingPeer();
+    peers.moveTo("10.9.9.9");
+    consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    merged = MergedCatalog.startWithoutGossipServices(peers, consul, "");
+    awaitPorts("api", 80);
+
+    peers.moveTo("10.9.9.10");
+
+    await().until(() -> shown().service("api").isUnknown());
+  }
+
+  /** A cluster whose only member has the instance {@code api}, at an address that no host has. */
+  private static final class MovingPeer implements Cluster {
+    private final ClusterMember peer =
+        new FakeMember("peer", REGISTERS, ClusterMember.Status.ALIVE);
+    private final SnapshotBuilder builder = new SnapshotBuilder();
+    private final CatalogWatches catalog = new CatalogWatches();
+
+    void moveTo(String address) {
+      NodeEntry host = NodeEntry.builder(peer.name(), address, "dc1").build();
+      builder.putNode(host);
+      builder.put(ServiceEntry.of(API.toBuilder().node(host.name()).build(), host));
+      catalog.publish(builder.snapshot());
+    }
+
+    @Override
+    public String localName() {
+      return "reader";
+    }
+
+    @Override
+    public List<ClusterMember> members() {
+      return List.of(peer);
+    }
+
+    @Override
+    public Optional<ClusterMember> member(String name) {
+      return Optional.of(peer).filter(member -> member.name().equals(name));
+    }
+
+    @Override
+    public Subscription listen(Consumer<ClusterMember> listener, Executor executor) {
+      return () -> {};
+    }
+
+    @Override
+    public ServiceCatalog catalog() {
+      return catalog;
+    }
+
+    @Override
+    public ServiceRegistry registry() {
+      throw new AssertionError("merging registers nothing");
     }
   }
 
