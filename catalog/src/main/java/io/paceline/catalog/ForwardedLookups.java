@@ -32,8 +32,10 @@ public interface ForwardedLookups {
     PreparedQueryResult() {}
 
     /** A result from its parts, for implementations. */
-    public static PreparedQueryResult of(List<ServiceEntry> entries, Optional<Duration> ttl) {
-      return new AutoValue_ForwardedLookups_PreparedQueryResult(List.copyOf(entries), ttl);
+    public static PreparedQueryResult of(
+        List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {
+      return new AutoValue_ForwardedLookups_PreparedQueryResult(
+          List.copyOf(entries), ttl, freshness);
     }
 
     /** The instances; after a failover, those of another datacenter. */
@@ -41,5 +43,8 @@ public interface ForwardedLookups {
 
     /** The TTL of its DNS records, if the query defines one. */
     public abstract Optional<Duration> ttl();
+
+    /** Not current if gossip makes the selection doubtful. No instances then mean unknown. */
+    public abstract Freshness freshness();
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -26,6 +27,7 @@ import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.mirror.AwaitedCopies;
+import io.paceline.consul.mirror.CorrectedLookups;
 import io.paceline.consul.mirror.FormerAddresses;
 import io.paceline.consul.mirror.MemberCopies;
 import io.paceline.consul.mirror.Origin;
@@ -52,6 +54,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A merged view of the gossip catalog and Consul's catalog. One of three rules applies to each
@@ -110,6 +113,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   /** The sum of the versions of both catalogs in the published snapshot. */
   private volatile long mergedVersions = -1;
+
+  private volatile @Nullable MemberCopies lastCopies; // set before the start returns
 
   // owned by the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
@@ -210,7 +215,9 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Optional<ForwardedLookups> forwardedLookups() {
-    return consul.forwardedLookups();
+    return consul
+        .forwardedLookups()
+        .map(lookups -> new CorrectedLookups(lookups, () -> requireNonNull(lastCopies)));
   }
 
   /** In Consul, a member's node may have another name. */
@@ -273,6 +280,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     List<ClusterMember> members = peers.members();
     moves.update(originals.nodes(), members);
     MemberCopies copies = new MemberCopies(originals, members, cluster, moves);
+    lastCopies = copies;
     Set<String> now = new TreeSet<>(Names.ORDER);
     originals.services().stream()
         .map(ServiceView::service)

@@ -9,14 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The address that each member had in gossip before its present one. A node in Consul that still
- * has it is outdated, whereas any other difference may be intended. Not thread-safe.
+ * has it is outdated, whereas any other difference may be intended. One thread updates, and any
+ * thread may read.
  */
 public final class FormerAddresses {
   private final Map<String, String> present = new HashMap<>();
-  private final Map<String, String> former = new HashMap<>();
+  private final Map<String, String> former = new ConcurrentHashMap<>();
 
   /**
    * Records the addresses of these nodes.

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
@@ -14,6 +15,7 @@ import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +24,13 @@ import java.util.function.Predicate;
 /**
  * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
  * (ADR 109). A copy is behind for as long as its owner cannot write to Consul. Gossip only removes
- * instances from an answer: Consul's ACLs decide which ones it may have.
+ * instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
  */
 public final class MemberCopies {
+  /** No denial: the query might have failed over if Consul had known. */
+  private static final Freshness ALL_ENDED =
+      Freshness.unknown("the prepared query has selected only instances that have ended");
+
   private final CatalogSnapshot gossip;
   private final Map<String, ClusterMember> members;
   private final String cluster;
@@ -108,6 +114,23 @@ public final class MemberCopies {
       doubtful = doubtful.or(contradicted.and(MemberCopies::isHealthy));
     }
     return copies.entries().stream().anyMatch(doubtful) ? originals : Freshness.CURRENT;
+  }
+
+  /** The result of a prepared query, which is of one service in one datacenter, corrected. */
+  PreparedQueryResult corrected(PreparedQueryResult result) {
+    if (result.entries().isEmpty() || !isInThisDatacenter(result.entries().get(0))) {
+      return result;
+    }
+    String service = result.entries().get(0).instance().service();
+    ServiceView selected = ServiceView.of(service, result.entries(), result.freshness());
+    List<ServiceEntry> kept = selected.select(outdated(service).negate());
+    Freshness correction = kept.isEmpty() ? ALL_ENDED : freshnessOfCorrection(selected);
+    return PreparedQueryResult.of(kept, result.ttl(), result.freshness().and(correction));
+  }
+
+  private boolean isInThisDatacenter(ServiceEntry entry) {
+    String datacenter = entry.node().datacenter();
+    return gossip.nodes().stream().anyMatch(node -> Names.equal(node.datacenter(), datacenter));
   }
 
   private boolean hasFailedOwner(ServiceEntry copy) {

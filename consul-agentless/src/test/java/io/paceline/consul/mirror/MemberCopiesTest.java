@@ -2,6 +2,7 @@ package io.paceline.consul.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
@@ -12,6 +13,7 @@ import io.paceline.consul.FakeMember;
 import io.paceline.consul.status.ClusterMember;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +52,39 @@ final class MemberCopiesTest {
     assertThat(
             copies.freshnessOfCorrection(ServiceView.of("web", List.of(copy), Freshness.CURRENT)))
         .isEqualTo(cutOff);
+  }
+
+  @Test
+  void prepared_query_is_corrected_unless_it_has_failed_over() {
+    MemberCopies copies = withoutOriginals(Freshness.CURRENT);
+    ServiceEntry copy = copyAt("10.0.0.1");
+    NodeEntry namesake =
+        NodeEntry.builder(copy.node().name(), "10.2.0.1", "dc2").meta(copy.node().meta()).build();
+    PreparedQueryResult failedOver = selecting(ServiceEntry.of(copy.instance(), namesake));
+
+    assertThat(copies.corrected(selecting(copy)).entries()).isEmpty();
+    assertThat(copies.corrected(selecting(copy)).freshness().isUnknown()).isTrue();
+    assertThat(copies.corrected(failedOver)).isEqualTo(failedOver);
+  }
+
+  @Test
+  void prepared_query_that_stale_gossip_contradicts_is_stale() {
+    Freshness cutOff = Freshness.partial(0, "cut off");
+    ServiceEntry copy = copyAt("10.0.0.1");
+
+    assertThat(withoutOriginals(cutOff).corrected(selecting(copy)))
+        .isEqualTo(PreparedQueryResult.of(List.of(copy), Optional.empty(), cutOff));
+  }
+
+  private MemberCopies withoutOriginals(Freshness freshness) {
+    SnapshotBuilder gossip = new SnapshotBuilder();
+    gossip.putNode(NodeEntry.builder("peer", "10.0.0.1", "dc1").build());
+    gossip.freshness(freshness);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves);
+  }
+
+  private static PreparedQueryResult selecting(ServiceEntry entry) {
+    return PreparedQueryResult.of(List.of(entry), Optional.empty(), Freshness.CURRENT);
   }
 
   private Predicate<ServiceEntry> outdatedWithOwnerAt(String address) {

@@ -41,7 +41,10 @@ record ForwardedNames(Zone.Lookup lookup) {
 
   Optional<PreparedQueryResult> preparedQuery(String datacenter, String name) {
     String dc = Names.lowerCase(datacenter);
-    return result(List.of("query", dc, name), to -> to.preparedQuery(dc, Names.lowerCase(name)));
+    Optional<PreparedQueryResult> result =
+        result(List.of("query", dc, name), to -> to.preparedQuery(dc, Names.lowerCase(name)));
+    result.ifPresent(selected -> lookup.read().add(selected.freshness()));
+    return result;
   }
 
   private <T> Optional<T> result(

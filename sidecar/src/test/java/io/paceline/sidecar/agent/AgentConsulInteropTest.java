@@ -287,6 +287,26 @@ class AgentConsulInteropTest {
   }
 
   @Test
+  void prepared_query_omits_a_copy_whose_owner_has_no_such_instance() throws Exception {
+    String leftOver =
+        """
+        {"Node": "left-over", "Address": "10.7.7.7", "Service": {"Service": "queue", "Port": 73},
+         "NodeMeta": {"agentless": "paceline", "gossip": "", "member": "owner"}}
+        """;
+    consul.put("/v1/catalog/register", leftOver);
+    consul.post("/v1/query", "{\"Name\":\"queues\",\"Service\":{\"Service\":\"queue\"}}");
+    try (Agent agent = Agents.start("owner", "--consul " + consul.http())) {
+      awaitTrue(() -> dig(agent, "+comments", "queues.query.consul", "A").contains("have ended"));
+      assertThat(dig(agent, "+comments", "queues.query.consul", "A")).contains("SERVFAIL");
+
+      put(agent, "service/register", "{'Name':'queue','ID':'new','Address':'10.7.7.8'}");
+
+      awaitTrue(() -> dig(agent, "+short", "queues.query.consul", "A").equals("10.7.7.8\n"));
+      assertThat(consul.get("/v1/query/queues/execute")).contains("10.7.7.7", "10.7.7.8");
+    }
+  }
+
+  @Test
   void datacenter_that_the_servers_are_federated_with_is_answered_and_never_denied()
       throws Exception {
     try (ConsulProcess far = consul.startFederated("dc2");
