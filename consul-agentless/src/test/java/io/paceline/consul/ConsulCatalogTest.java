@@ -126,7 +126,8 @@ final class ConsulCatalogTest {
     await().until(() -> queries() > 0);
     watch.close();
     watch.close();
-    await().until(() -> server.openConnections() == 0);
+    // Sooner than an idle connection would be closed.
+    await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
     await()
         .until(
             () ->

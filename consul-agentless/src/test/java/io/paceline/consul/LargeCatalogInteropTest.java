@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Test;
  */
 @Interop
 final class LargeCatalogInteropTest {
+  /** Less than the wait of a blocking query, whose end would bring any change. */
+  private static final Duration WITHIN_ONE_QUERY = Duration.ofSeconds(40);
+
   private static final int NODES = 100;
   private static final int SERVICES = 5_000;
   private static final String NODE =
@@ -82,6 +85,7 @@ final class LargeCatalogInteropTest {
     List<ServiceEntry> expected =
         HealthAnswer.parse(consul.get("health", "service", service).toString());
     await()
+        .atMost(WITHIN_ONE_QUERY)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> catalog.lookup(service).entries().equals(expected));
     System.out.printf("%s: %d ms%n", what, (System.nanoTime() - written) / 1_000_000);
@@ -117,7 +121,7 @@ final class LargeCatalogInteropTest {
       for (int i = 0; i < 300; i++) {
         assertThat(current(catalog, "s" + i).entries()).hasSize(1);
       }
-      await().until(() -> followerThreads() == 1);
+      await().atMost(WITHIN_ONE_QUERY).until(() -> followerThreads() == 1);
       watch.close();
       assertThat(catalog.lookup("s1").entries()).hasSize(1);
       change(catalog, "port after the switch", "s1", SERVICE.formatted("set", 1, 1, 82));

@@ -98,8 +98,13 @@ final class HttpTransportTest {
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
       brief.execute(server.address(), READ, new Cancellation());
 
-      await().until(() -> server.openConnections() == 0);
+      awaitClosedConnections();
     }
+  }
+
+  /** Gives up before the default idle timeout would close them. */
+  private void awaitClosedConnections() {
+    await().atMost(LONG).untilAsserted(() -> assertThat(server.openConnections()).isZero());
   }
 
   @Test
@@ -221,7 +226,7 @@ final class HttpTransportTest {
           return true;
         });
     assertThat(failure(READ).kind()).isEqualTo(Kind.BAD_RESPONSE);
-    await().untilAsserted(() -> assertThat(server.openConnections()).isZero());
+    awaitClosedConnections();
   }
 
   @Test
@@ -235,7 +240,7 @@ final class HttpTransportTest {
           }
         });
     assertThat(failure(READ).kind()).isEqualTo(Kind.BAD_RESPONSE);
-    await().untilAsserted(() -> assertThat(server.openConnections()).isZero());
+    awaitClosedConnections();
   }
 
   /** Answers with that, compressed; returns how long it is then. */
@@ -333,7 +338,7 @@ final class HttpTransportTest {
     await().until(() -> server.received().size() == 1);
     cancellation.cancel();
     assertThat(ended.get(5, TimeUnit.SECONDS).kind()).isEqualTo(Kind.CANCELLED);
-    await().untilAsserted(() -> assertThat(server.openConnections()).isZero());
+    awaitClosedConnections();
     assertThat(failureWith(cancellation).kind()).isEqualTo(Kind.CANCELLED);
   }
 

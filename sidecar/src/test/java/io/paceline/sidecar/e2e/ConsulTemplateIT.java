@@ -7,6 +7,7 @@ import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class ConsulTemplateIT {
 
   private static void awaitText(Path file, String text) {
     await()
+        .atMost(Duration.ofSeconds(30)) // before its blocking query ends by itself
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> Files.readString(file), text::equals);
   }
