@@ -81,8 +81,8 @@ public interface ServiceCatalog {
 
   /**
    * Asks the sources for a service, as a lookup does, and waits briefly for an answer that is about
-   * to arrive: the first catalog after a start, or the response of a linked datacenter. The service
-   * may still be unknown afterwards.
+   * to arrive: the first catalog after a start, a write that is on its way to Consul, or the
+   * response of a linked datacenter. The service may still be unknown afterwards.
    *
    * @return completes when this catalog shows the answer, after a second at most; at once if no
    *     answer is expected. Never fails

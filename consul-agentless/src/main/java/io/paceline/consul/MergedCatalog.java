@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.toSet;
+import static java.util.stream.Collectors.toCollection;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
@@ -310,7 +310,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
         now.stream()
             .filter(service -> merged.service(service).freshness().equals(NOT_WRITTEN))
             .filter(service -> theirs.service(service).freshness().isCurrent())
-            .collect(toSet()));
+            .collect(toCollection(() -> new TreeSet<>(Names.ORDER))));
     mergedVersions = ours.version() + theirs.version();
   }
 

@@ -388,6 +388,7 @@ final class MergedCatalogTest {
       mergeNamesOfConsul(false);
       long askedAt = System.nanoTime();
 
+      // On a slow machine, the lookup may reach its limit of a second. It must not end before that.
       CompletableFuture<Boolean> gaveUpEarly =
           Objects.requireNonNull(merged)
               .load("api")

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 public final class MemberCopies {
   /** No denial: the query might have failed over if Consul had known. */
   private static final Freshness ALL_ENDED =
-      Freshness.unknown("the prepared query has selected only instances that have ended");
+      Freshness.unknown("the prepared query has selected only instances that gossip contradicts");
 
   private final CatalogSnapshot gossip;
   private final Map<String, ClusterMember> members;
