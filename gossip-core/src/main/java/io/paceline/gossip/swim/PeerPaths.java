@@ -6,6 +6,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /**
  * Finds out whether UDP or TCP is blocked between the local member and a peer. A firewall that
@@ -34,15 +35,17 @@ final class PeerPaths {
     private final PeerAddress peer;
     private final PendingPing ping;
     private final long tcpDeadlineNanos;
+    private final int moves;
     private int pings;
     private boolean udpAcked;
     private boolean tcpAcked;
     private boolean tcpOverdue;
 
-    Check(PeerAddress peer, PendingPing ping, long tcpDeadlineNanos) {
+    Check(PeerAddress peer, PendingPing ping, long tcpDeadlineNanos, int moves) {
       this.peer = peer;
       this.ping = ping;
       this.tcpDeadlineNanos = tcpDeadlineNanos;
+      this.moves = moves;
     }
 
     boolean isDecided() {
@@ -55,8 +58,11 @@ final class PeerPaths {
   private final TcpFallbackOutbox fallback;
   private int running;
 
+  /** How often the local address has changed. Checks and timers from before then have no effect. */
+  private int moves;
+
   /** Peers that are being checked, or were a moment ago, or are blocked: members that are up. */
-  private final Set<PeerAddress> known = new HashSet<>(); // looked up, never iterated
+  private final Set<PeerAddress> known = new HashSet<>(); // its order has no effect
 
   PeerPaths(SwimCore core, PendingPings pings, TcpFallbackOutbox fallback) {
     this.core = core;
@@ -71,6 +77,13 @@ final class PeerPaths {
     }
   }
 
+  /** Acks by UDP went to the address that was lost, which looks like a firewall. */
+  void onLocalMoved() {
+    moves++;
+    known.forEach(fallback::unblock);
+    known.clear();
+  }
+
   private void begin(long nowNanos, PeerAddress peer) {
     SwimMember member = core.table.at(peer);
     if (member == null || !isChecked(member)) {
@@ -79,7 +92,8 @@ final class PeerPaths {
     }
     known.add(peer);
     long waitNanos = TCP_PROBE_INTERVALS * core.config.probe().interval().toNanos();
-    Check check = new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos);
+    Check check =
+        new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos, moves);
     running++;
     check.ping.whenAcked((now, from, ack) -> onAck(now, check, from == null));
     check.ping.whenStreamEnded(now -> onStreamEnded(now, check));
@@ -143,6 +157,9 @@ final class PeerPaths {
   private void end(long nowNanos, Check check) {
     running--;
     check.ping.end();
+    if (check.moves != moves) {
+      return;
+    }
     if (check.udpAcked != check.tcpAcked) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
     } else if (!check.udpAcked
@@ -151,7 +168,7 @@ final class PeerPaths {
     } else {
       fallback.unblock(check.peer);
       long pauseNanos = PAUSE_PROBE_INTERVALS * core.config.probe().interval().toNanos();
-      core.timers.at(nowNanos + pauseNanos, now -> forget(check.peer));
+      unlessMovedAt(nowNanos + pauseNanos, now -> forget(check.peer));
     }
   }
 
@@ -174,7 +191,7 @@ final class PeerPaths {
     long interval = core.config.pushPull().interval().toNanos();
     long pause = SwimMath.pushPullIntervalNanos(interval, core.clusterSize());
     long wait = pause / 2 + core.random.nextLong(pause);
-    core.timers.at(nowNanos + wait, now -> onCheckDue(now, peer));
+    unlessMovedAt(nowNanos + wait, now -> onCheckDue(now, peer));
   }
 
   /**
@@ -188,6 +205,17 @@ final class PeerPaths {
     } else {
       checkAgain(nowNanos, peer);
     }
+  }
+
+  private void unlessMovedAt(long dueNanos, LongConsumer action) {
+    int movesBefore = moves;
+    core.timers.at(
+        dueNanos,
+        now -> {
+          if (moves == movesBefore) {
+            action.accept(now);
+          }
+        });
   }
 
   private void forget(PeerAddress peer) {

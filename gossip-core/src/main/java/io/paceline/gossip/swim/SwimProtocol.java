@@ -289,6 +289,7 @@ public final class SwimProtocol implements SwimView {
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
     watches.onLocalMoved(nowNanos);
+    paths.onLocalMoved();
   }
 
   @Override

@@ -15,6 +15,8 @@ import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.SwimState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A firewall between the local member and a peer. */
 class PeerPathsTest {
@@ -69,6 +71,27 @@ class PeerPathsTest {
     a.out.clear();
     a.swim.sendUser(B, BODY);
     assertThat(a.out.messagesTo(B, UserMessage.class)).containsExactly(new UserMessage(BODY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, MINUTE}) // during the first check, and long after it
+  void acks_to_a_lost_local_address_are_not_taken_for_a_firewall(int millisUntilMove) {
+    a.passAcking(millisUntilMove, false, true);
+    a.swim.moveTo(a.nowNanos, TestEngine.address("z"));
+    a.pass(1_500);
+    a.out.clear();
+    a.swim.sendUser(B, BODY);
+    assertThat(a.out.messagesTo(B, UserMessage.class)).containsExactly(new UserMessage(BODY));
+  }
+
+  @Test
+  void a_firewall_is_found_again_from_a_new_local_address() {
+    a.passAcking(MINUTE, false, true);
+    a.swim.moveTo(a.nowNanos, TestEngine.address("z"));
+    a.passAcking(5_000, false, true);
+    a.out.clear();
+    a.swim.sendUser(B, BODY);
+    assertThat(streamed()).containsExactly(new UserMessage(BODY));
   }
 
   @Test
