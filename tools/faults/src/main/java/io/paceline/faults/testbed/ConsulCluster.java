@@ -189,18 +189,27 @@ public final class ConsulCluster implements Registrar, Lookup {
     return call(server -> new HealthQuery(server).findConsistent(service));
   }
 
+  /** A paused server applies a write when it resumes. That must not undo a deregistration. */
   @Override
   public void register(Deployment deployment) throws IOException {
     Map<String, Object> service =
         Map.of("ID", deployment.id(), "Service", deployment.service(), "Port", deployment.port());
-    String address = externalHost().address();
+    Map<String, Object> node = Map.of("Node", EXTERNAL_NODE, "Address", externalHost().address());
     put(
-        "/v1/catalog/register",
-        Map.of("Node", EXTERNAL_NODE, "Address", address, "Service", service));
+        "/v1/txn",
+        List.of(
+            Map.of("KV", Map.of("Verb", "check-not-exists", "Key", tombstone(deployment))),
+            Map.of("Node", Map.of("Verb", "set", "Node", node)),
+            Map.of("Service", Map.of("Verb", "set", "Node", EXTERNAL_NODE, "Service", service))));
   }
 
   @Override
   public void deregister(Deployment deployment) throws IOException {
+    put("/v1/kv/" + tombstone(deployment), true);
     put("/v1/catalog/deregister", Map.of("Node", EXTERNAL_NODE, "ServiceID", deployment.id()));
+  }
+
+  private static String tombstone(Deployment deployment) {
+    return "deregistered/" + deployment.id();
   }
 }
