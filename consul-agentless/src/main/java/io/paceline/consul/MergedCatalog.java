@@ -382,7 +382,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private void mergeService(
       String service, ServiceView ours, ServiceView theirs, MemberCopies copies) {
     if (showsGossip && !theirs.isEmpty()) {
-      names.add(service); // sooner than the next list
+      nameList.add(service); // sooner than the next list
     }
     Freshness ofBoth = ours.freshness().and(theirs.freshness());
     Failover.Permission others = admitsOthers(service);

@@ -22,6 +22,7 @@ public final class ConsulNames {
 
   // Guarded by this. In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = new HashSet<>();
+  private final Set<String> present = new HashSet<>(); // the last whole list, and additions
   private boolean complete;
 
   /** Owned by the thread that reads the list. */
@@ -31,6 +32,7 @@ public final class ConsulNames {
     this.store = store;
     this.stored = store.read().orElse(Set.of());
     this.names.addAll(stored);
+    this.present.addAll(stored);
     this.complete = !stored.isEmpty();
   }
 
@@ -44,9 +46,15 @@ public final class ConsulNames {
     return complete;
   }
 
-  /** Consul has a service of this name. */
-  public synchronized void add(String service) {
-    names.add(Names.lowerCase(service));
+  /**
+   * Consul has a service of this name.
+   *
+   * @return whether there is something new to {@link #save}
+   */
+  synchronized boolean add(String service) {
+    String name = Names.lowerCase(service);
+    names.add(name);
+    return complete && present.add(name);
   }
 
   /** The names that a server has listed, in lower case. ACLs may have hidden others. */
@@ -61,10 +69,21 @@ public final class ConsulNames {
   void onWholeList(Set<String> listed) {
     synchronized (this) {
       onList(listed);
+      present.clear();
+      present.addAll(listed);
       complete = true;
     }
-    if (!listed.equals(stored)) {
-      stored = Set.copyOf(listed);
+    save();
+  }
+
+  /** Stores the names that Consul has now; called by the thread that reads the list. */
+  void save() {
+    Set<String> latest;
+    synchronized (this) {
+      latest = Set.copyOf(present);
+    }
+    if (!latest.equals(stored)) {
+      stored = latest;
       store.write(stored);
     }
   }

@@ -18,6 +18,8 @@ import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ public final class NameList implements AutoCloseable {
   private final ConsulNames names;
   private final Runnable onRead;
   private final Cancellation cancellation = new Cancellation();
+  private final Semaphore added = new Semaphore(0);
   private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
 
   private volatile boolean hasResponse;
@@ -50,6 +53,13 @@ public final class NameList implements AutoCloseable {
 
   public void start() {
     OwnedThreads.daemon("paceline-consul-names", this::run).start();
+  }
+
+  /** Consul has a service of this name, which the last list may lack. Does not block. */
+  public void add(String service) {
+    if (names.add(service)) {
+      added.release();
+    }
   }
 
   /** Completes when a server has sent the list, even one that ACLs have shortened. */
@@ -71,11 +81,28 @@ public final class NameList implements AutoCloseable {
         onRead.run();
         SharedThreads.complete(firstResponse, null);
         backoff.reset();
-        cancellation.sleep(INTERVAL.toNanos());
+        pause(INTERVAL.toNanos());
       } catch (ConsulException e) {
         warn(String.valueOf(e.getMessage()));
-        cancellation.sleep(backoff.nextNanos());
+        pause(backoff.nextNanos());
       }
+    }
+  }
+
+  /**
+   * Stores each added name meanwhile: Consul may be down at the next list, and at the next start.
+   */
+  private void pause(long nanos) {
+    long endNanos = System.nanoTime() + nanos;
+    try {
+      while (added.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+          && !cancellation.isCancelled()) {
+        added.drainPermits();
+        names.save();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      cancellation.cancel();
     }
   }
 
@@ -129,5 +156,6 @@ public final class NameList implements AutoCloseable {
   @Override
   public void close() {
     cancellation.cancel();
+    added.release();
   }
 }
