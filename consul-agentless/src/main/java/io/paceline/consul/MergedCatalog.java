@@ -31,6 +31,7 @@ import io.paceline.consul.mirror.CorrectedLookups;
 import io.paceline.consul.mirror.FormerAddresses;
 import io.paceline.consul.mirror.MemberCopies;
 import io.paceline.consul.mirror.Origin;
+import io.paceline.consul.mirror.PendingWrites;
 import io.paceline.consul.mirror.Tasks;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
@@ -71,8 +72,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any member can link another datacenter, so only the services of rules 1 and 3 fail over.
  *
- * <p>Consul's copy of a member's instance is omitted while it is healthy there, but the member is
- * gone or has withdrawn it: gossip knows first, and the write to Consul may be late or refused.
+ * <p>Consul's copy of a member's instance takes no calls once the member is gone or has withdrawn
+ * it: gossip knows first, and the write to Consul may be late or refused. If any other change of
+ * the instance does not arrive, the service is stale.
  *
  * <p>A node that Consul has comes from Consul, even if a member has the same name. A member that
  * has registered in Consul is found by both of its names, but listed only by that in Consul.
@@ -114,6 +116,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   /** The sum of the versions of both catalogs in the published snapshot. */
   private volatile long mergedVersions = -1;
 
+  private volatile CompletableFuture<Void> timer = Futures.DONE;
   private volatile @Nullable MemberCopies lastCopies; // set before the start returns
 
   // owned by the merging thread
@@ -123,6 +126,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final Map<String, ServiceView> unshared = new TreeMap<>(Names.ORDER);
   private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
   private final FormerAddresses moves = new FormerAddresses();
+  private final PendingWrites pending = new PendingWrites();
   private Set<String> listed = Set.of();
 
   private MergedCatalog(
@@ -289,7 +293,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     theirs.services().forEach(view -> now.add(view.service()));
     listed.stream().filter(service -> !now.contains(service)).forEach(this::forget);
     listed = now;
-    now.forEach(name -> mergeService(name, ours.service(name), theirs.service(name), copies));
+    long nowNanos = System.nanoTime();
+    now.forEach(
+        name -> mergeService(name, ours.service(name), theirs.service(name), copies, nowNanos));
+    pending.untilNextOverdue(nowNanos).ifPresent(this::mergeAgainAfter);
     mergeNodes(ours, theirs);
     boolean namesRead = !showsGossip || names.isComplete() || nameList.hasResponse();
     Freshness sources =
@@ -315,34 +322,43 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Consul's view without outdated copies. A critical one stays, so that monitoring sees it.
+   * Consul's view with what gossip can correct. It is stale if a member's change is overdue.
    *
-   * <p>A service that is left without a healthy instance, although a member has one, is unknown if
-   * Consul has a reason to be behind: after a start or an outage, or while it has outdated copies.
-   * At other times the difference is the usual round trip, or a write that ACLs refuse.
+   * <p>A service that is left without a healthy instance, although a member has one, is unknown at
+   * once if Consul has a reason to be behind: after a start or an outage, or while it has outdated
+   * copies. At other times the difference is at first the usual round trip.
    */
-  private ServiceView corrected(String service, ServiceView theirs, MemberCopies copies) {
-    Predicate<ServiceEntry> critical = entry -> entry.instance().health() == HealthStatus.CRITICAL;
-    List<ServiceEntry> kept =
-        theirs.isEmpty()
-            ? List.of()
-            : theirs.select(critical.or(copies.outdated(service).negate()));
-    boolean complete = kept.size() == theirs.entries().size();
+  private ServiceView corrected(
+      String service, ServiceView theirs, MemberCopies copies, long nowNanos) {
+    List<ServiceEntry> kept = copies.corrected(theirs);
+    boolean complete = kept.equals(theirs.entries());
+    Set<String> unwritten = theirs.freshness().isCurrent() ? copies.unwritten(theirs) : Set.of();
+    Freshness written = pending.update(service, unwritten, nowNanos);
     boolean steady =
         complete
             && theirs.freshness().isCurrent()
             && snapshot().service(service).freshness().isCurrent();
+    Predicate<ServiceEntry> critical = entry -> entry.instance().health() == HealthStatus.CRITICAL;
     if (!steady && kept.stream().allMatch(critical) && copies.areExpected(service)) {
       return ServiceView.of(service, kept, theirs.freshness().and(NOT_WRITTEN));
     }
-    Freshness freshness = theirs.freshness().and(copies.freshnessOfCorrection(theirs));
+    Freshness freshness = theirs.freshness().and(copies.freshnessOfCorrection(theirs)).and(written);
     return complete
         ? theirs.withFreshness(freshness)
         : ServiceView.of(theirs.service(), kept, freshness);
   }
 
+  /** No source reports that a write has become overdue. */
+  private void mergeAgainAfter(Duration delay) {
+    if (timer.isDone()) { // otherwise it is set for an earlier write
+      timer = SharedThreads.completeAfter(delay, new CompletableFuture<>(), null);
+      var unused = timer.thenRun(update::wake);
+    }
+  }
+
   private void forget(String service) {
     unshared.remove(service);
+    pending.forget(service);
     builder.replace(service, List.of());
     builder.resetFreshness(service);
   }
@@ -380,7 +396,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   private void mergeService(
-      String service, ServiceView ours, ServiceView theirs, MemberCopies copies) {
+      String service, ServiceView ours, ServiceView theirs, MemberCopies copies, long nowNanos) {
     if (showsGossip && !theirs.isEmpty()) {
       nameList.add(service); // sooner than the next list
     }
@@ -392,7 +408,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       builder.replace(service, both);
       builder.freshness(service, ofBoth);
     } else if (others == Failover.Permission.DENIED) {
-      ServiceView shown = corrected(service, theirs, copies);
+      ServiceView shown = corrected(service, theirs, copies, nowNanos);
       follow(service, shown);
       builder.freshness(service, shown.freshness());
     } else if (others == Failover.Permission.ALLOWED) {
@@ -453,6 +469,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     sources.forEach(Subscription::close);
     nameList.close();
     update.close();
+    timer.cancel(false);
     merging.shutdown();
     watches.close();
   }

@@ -61,6 +61,7 @@ final class MergedCatalogTest {
   private GossipNode node;
   private @Nullable ConsulCatalog consul;
   private @Nullable MergedCatalog merged;
+  private volatile Set<String> stored = Set.of();
 
   @BeforeEach
   void start() throws Exception {
@@ -98,7 +99,9 @@ final class MergedCatalogTest {
           }
 
           @Override
-          public void write(Set<String> names) {}
+          public void write(Set<String> names) {
+            stored = names;
+          }
         };
     ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
     consul = catalog;
@@ -319,6 +322,34 @@ final class MergedCatalogTest {
       server.put("api", "paceline-peer", 80);
       assertThat(current(Objects.requireNonNull(merged), "api").entries()).hasSize(1);
     }
+  }
+
+  @Test
+  void service_is_no_longer_denied_when_the_write_of_its_only_instance_is_overdue()
+      throws IOException {
+    mergeNamesOfConsul(true);
+    try (GossipNode peer = join("peer", REGISTERS)) {
+      assertThat(current(Objects.requireNonNull(merged), "api").isAbsent()).isTrue();
+
+      peer.catalog().register(API).join();
+
+      await().until(() -> shown().service("api").freshness().reason().contains("not reached"));
+      server.put("api", "paceline-peer", 80);
+      assertThat(current(merged, "api").entries()).hasSize(1);
+    }
+  }
+
+  @Test
+  void name_that_a_lookup_finds_in_consul_is_stored_before_the_next_list() {
+    server.put("db", 80);
+    merge(Set.of());
+    await().until(() -> stored.contains("db"));
+
+    server.put("new", 80);
+    awaitPorts("new", 80);
+    server.fault(Fault.FAILING);
+
+    await().until(() -> stored.contains("new"));
   }
 
   @Test

@@ -10,21 +10,26 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
 import io.paceline.validation.Names;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
- * (ADR 109). A copy is behind for as long as its owner cannot write to Consul. Gossip only removes
- * instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
+ * (ADR 109). A copy is behind for as long as its owner cannot write to Consul. Gossip only
+ * withdraws instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
  */
 public final class MemberCopies {
   /** No denial: the query might have failed over if Consul had known. */
@@ -53,12 +58,85 @@ public final class MemberCopies {
   }
 
   /**
+   * Consul's entries of a service as far as gossip can correct them. An {@linkplain #outdated
+   * outdated} copy turns critical or drains if its original does, and is omitted otherwise. A
+   * critical copy stays, so that monitoring sees it.
+   */
+  public List<ServiceEntry> corrected(ServiceView copies) {
+    if (copies.isEmpty()) {
+      return List.of();
+    }
+    Predicate<ServiceEntry> wrong = outdated(copies.service()).and(MemberCopies::isHealthy);
+    if (copies.entries().stream().noneMatch(wrong)) {
+      return copies.entries();
+    }
+    Map<String, ServiceEntry> originals =
+        byIdentity(gossip.service(copies.service()), Origin::ofGossip);
+    List<ServiceEntry> corrected = new ArrayList<>();
+    for (ServiceEntry copy : copies.entries()) {
+      ServiceEntry original = originals.get(originOf(copy).identity());
+      if (!wrong.test(copy)) {
+        corrected.add(copy);
+      } else if (original != null && !hasGoneOwner(copy) && !hasMovedOwner(copy)) {
+        corrected.add(withdrawnLike(original.instance(), copy));
+      }
+    }
+    return corrected;
+  }
+
+  private static ServiceEntry withdrawnLike(ServiceInstance original, ServiceEntry copy) {
+    ServiceInstance.Builder withdrawn = copy.instance().toBuilder();
+    original.checks().stream()
+        .filter(check -> check.status() == HealthStatus.CRITICAL)
+        .forEach(withdrawn::putCheck);
+    original.drainingUntil().ifPresent(withdrawn::drainingUntil);
+    return ServiceEntry.of(withdrawn.build(), copy.node());
+  }
+
+  /**
+   * The identities of the healthy originals whose copies differ in what callers select by. A
+   * missing copy counts only if no healthy instance is left, because ACLs may refuse it for good.
+   */
+  public Set<String> unwritten(ServiceView copies) {
+    List<ServiceEntry> originals =
+        gossip.service(copies.service()).select(this::isRegisteredAndHealthy);
+    if (originals.isEmpty()) {
+      return Set.of();
+    }
+    Map<String, ServiceEntry> written = byIdentity(copies, this::originOf);
+    boolean noneIsHealthy = copies.entries().stream().noneMatch(MemberCopies::isHealthy);
+    Set<String> unwritten = new HashSet<>();
+    for (ServiceEntry original : originals) {
+      String identity = Origin.ofGossip(original).identity();
+      ServiceEntry copy = written.get(identity);
+      if (copy == null ? noneIsHealthy : !isSelectedAlike(original.instance(), copy.instance())) {
+        unwritten.add(identity);
+      }
+    }
+    return unwritten;
+  }
+
+  private static boolean isSelectedAlike(ServiceInstance original, ServiceInstance copy) {
+    return original.health() == copy.health()
+        && original.drainingUntil().isPresent() == copy.drainingUntil().isPresent()
+        && original.address().equals(copy.address())
+        && original.port() == copy.port()
+        && (original.enableTagOverride() || original.tags().equals(copy.tags()));
+  }
+
+  private static Map<String, ServiceEntry> byIdentity(
+      ServiceView view, Function<ServiceEntry, Origin> origin) {
+    Map<String, ServiceEntry> entries = new HashMap<>();
+    view.entries().forEach(entry -> entries.put(origin.apply(entry).identity(), entry));
+    return entries;
+  }
+
+  /**
    * Accepts the entries of this service in Consul that gossip knows to take no calls. A copy that
    * drains like its original is not outdated.
    */
   public Predicate<ServiceEntry> outdated(String service) {
-    Predicate<ServiceEntry> ownerIsGone =
-        copy -> isMember(originOf(copy).member().orElse(""), this::isGone);
+    Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
     return gossip.service(service).freshness().isCurrent()
         ? ownerIsGone.or(withdrawn(service))
         : ownerIsGone;
@@ -76,10 +154,9 @@ public final class MemberCopies {
       Origin origin = originOf(copy);
       String owner = origin.member().orElse("");
       Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
-      boolean moved = copy.instance().address().isEmpty() && moves.hasLeft(owner, copy.address());
       return gossip.node(owner).isPresent()
           && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()))
-          && (moved || !matching.contains(origin.identity()));
+          && (hasMovedOwner(copy) || !matching.contains(origin.identity()));
     };
   }
 
@@ -93,9 +170,13 @@ public final class MemberCopies {
   /** Whether a member has a healthy instance of this service, and registers it in Consul. */
   public boolean areExpected(String service) {
     return gossip.service(service).entries().stream()
-        .filter(MemberCopies::takesCalls)
-        .filter(entry -> !MirroredInstances.isMirrored(entry.instance()))
-        .anyMatch(entry -> isMember(entry.node().name(), MemberCopies::registers));
+        .anyMatch(entry -> takesCalls(entry) && isRegisteredAndHealthy(entry));
+  }
+
+  private boolean isRegisteredAndHealthy(ServiceEntry original) {
+    return isHealthy(original)
+        && !MirroredInstances.isMirrored(original.instance())
+        && isMember(original.node().name(), MemberCopies::registers);
   }
 
   /**
@@ -131,6 +212,15 @@ public final class MemberCopies {
   private boolean isInThisDatacenter(ServiceEntry entry) {
     String datacenter = entry.node().datacenter();
     return gossip.nodes().stream().anyMatch(node -> Names.equal(node.datacenter(), datacenter));
+  }
+
+  private boolean hasGoneOwner(ServiceEntry copy) {
+    return isMember(originOf(copy).member().orElse(""), this::isGone);
+  }
+
+  private boolean hasMovedOwner(ServiceEntry copy) {
+    return copy.instance().address().isEmpty()
+        && moves.hasLeft(originOf(copy).member().orElse(""), copy.address());
   }
 
   private boolean hasFailedOwner(ServiceEntry copy) {

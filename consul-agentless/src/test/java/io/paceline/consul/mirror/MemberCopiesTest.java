@@ -2,8 +2,10 @@ package io.paceline.consul.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -11,6 +13,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.status.ClusterMember;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.Test;
 
 final class MemberCopiesTest {
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
+  private static final CheckReport CRITICAL =
+      CheckReport.builder("c", HealthStatus.CRITICAL).build();
   private static final List<ClusterMember> MEMBERS =
       List.of(
           new FakeMember(
@@ -52,6 +57,67 @@ final class MemberCopiesTest {
     assertThat(
             copies.freshnessOfCorrection(ServiceView.of("web", List.of(copy), Freshness.CURRENT)))
         .isEqualTo(cutOff);
+  }
+
+  @Test
+  void copy_turns_critical_or_drains_with_its_original_and_stays_listed() {
+    Instant end = Instant.ofEpochSecond(1_000);
+    ServiceView copies = view(copyAt("10.0.0.1"));
+
+    assertThat(withOriginal(WEB.toBuilder().putCheck(CRITICAL)).corrected(copies))
+        .extracting(entry -> entry.instance().health())
+        .containsExactly(HealthStatus.CRITICAL);
+    assertThat(withOriginal(WEB.toBuilder().drainingUntil(end)).corrected(copies))
+        .extracting(entry -> entry.instance().drainingUntil())
+        .containsExactly(Optional.of(end));
+    assertThat(withoutOriginals(Freshness.CURRENT).corrected(copies)).isEmpty();
+  }
+
+  @Test
+  void gossip_neither_heals_nor_redirects_a_copy_but_knows_that_it_is_behind() {
+    ServiceEntry copy = copyAt("10.0.0.1");
+    ServiceEntry critical =
+        ServiceEntry.of(copy.instance().toBuilder().putCheck(CRITICAL).build(), copy.node());
+
+    assertThat(withOriginal(WEB.toBuilder()).unwritten(view(copy))).isEmpty();
+    assertThat(withOriginal(WEB.toBuilder()).unwritten(view(critical))).hasSize(1);
+    assertThat(withOriginal(WEB.toBuilder()).corrected(view(critical))).containsExactly(critical);
+    for (ServiceInstance.Builder changed :
+        List.of(
+            WEB.toBuilder().address("10.6.6.6"),
+            WEB.toBuilder().port(666),
+            WEB.toBuilder().tags(List.of("primary")))) {
+      assertThat(withOriginal(changed).unwritten(view(copy))).hasSize(1);
+      assertThat(withOriginal(changed).corrected(view(copy))).containsExactly(copy);
+    }
+  }
+
+  @Test
+  void tags_that_consul_may_override_are_not_compared() {
+    ServiceInstance.Builder original = WEB.toBuilder().tags(List.of("own")).enableTagOverride(true);
+    assertThat(withOriginal(original).unwritten(view(copyAt("10.0.0.1")))).isEmpty();
+  }
+
+  @Test
+  void instance_that_acls_may_have_refused_matters_only_if_consul_has_no_healthy_one() {
+    MemberCopies copies = withOriginal(WEB.toBuilder());
+    ServiceEntry foreign =
+        ServiceEntry.of(WEB, NodeEntry.builder("ext", "10.9.9.9", "dc1").build());
+
+    assertThat(copies.unwritten(view(foreign))).isEmpty();
+    assertThat(copies.unwritten(view())).hasSize(1);
+  }
+
+  private MemberCopies withOriginal(ServiceInstance.Builder original) {
+    NodeEntry owner = NodeEntry.builder("peer", "10.0.0.1", "dc1").build();
+    SnapshotBuilder gossip = new SnapshotBuilder();
+    gossip.putNode(owner);
+    gossip.put(ServiceEntry.of(original.build(), owner));
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves);
+  }
+
+  private static ServiceView view(ServiceEntry... copies) {
+    return ServiceView.of("web", List.of(copies), Freshness.CURRENT);
   }
 
   @Test

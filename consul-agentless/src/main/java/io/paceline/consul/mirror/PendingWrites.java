@@ -1,0 +1,63 @@
+package io.paceline.consul.mirror;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.validation.Names;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The members' instances whose latest change has not reached Consul, and since when. That is usual
+ * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (ADR 117).
+ *
+ * <p>Time is a parameter. Not thread-safe.
+ */
+public final class PendingWrites {
+  /** A blocking query may wait a second for its turn, and a write may have to be repeated. */
+  static final Duration USUAL_MAX = Duration.ofSeconds(5);
+
+  private static final String OVERDUE = "a member's change has not reached Consul";
+
+  /** By service and identity. Each instance has its own time, because some may always change. */
+  private final Map<String, Map<String, Long>> since = new TreeMap<>(Names.ORDER);
+
+  /**
+   * Sets the pending instances of a service.
+   *
+   * @return how current Consul's view of it is
+   */
+  public Freshness update(String service, Set<String> identities, long nowNanos) {
+    if (identities.isEmpty()) {
+      forget(service);
+      return Freshness.CURRENT;
+    }
+    Map<String, Long> pending = since.computeIfAbsent(service, name -> new HashMap<>());
+    pending.keySet().retainAll(identities);
+    identities.forEach(identity -> pending.putIfAbsent(identity, nowNanos));
+    return pending.values().stream()
+        .filter(sinceNanos -> nanosLeft(sinceNanos, nowNanos) <= 0)
+        .map(sinceNanos -> Freshness.partial(sinceNanos, OVERDUE))
+        .reduce(Freshness.CURRENT, Freshness::and);
+  }
+
+  public void forget(String service) {
+    since.remove(service);
+  }
+
+  /** The time until the next write is overdue. */
+  public Optional<Duration> untilNextOverdue(long nowNanos) {
+    return since.values().stream()
+        .flatMap(pending -> pending.values().stream())
+        .map(sinceNanos -> nanosLeft(sinceNanos, nowNanos))
+        .filter(left -> left > 0)
+        .min(Long::compare)
+        .map(Duration::ofNanos);
+  }
+
+  private static long nanosLeft(long sinceNanos, long nowNanos) {
+    return USUAL_MAX.toNanos() - (nowNanos - sinceNanos);
+  }
+}
