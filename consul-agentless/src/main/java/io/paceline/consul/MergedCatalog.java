@@ -7,7 +7,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
@@ -324,28 +323,23 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   /**
    * Consul's view with what gossip can correct. It is stale if a member's change is overdue.
    *
-   * <p>A service that is left without a healthy instance, although a member has one, is unknown at
-   * once if Consul has a reason to be behind: after a start or an outage, or while it has outdated
-   * copies. At other times the difference is at first the usual round trip.
+   * <p>A service that is left without an instance that takes calls, although a member has one, is
+   * unknown at once if Consul has a reason to be behind: after a start or an outage, or while it
+   * has outdated copies. At other times the difference is at first the usual round trip.
    */
   private ServiceView corrected(
       String service, ServiceView theirs, MemberCopies copies, long nowNanos) {
-    List<ServiceEntry> kept = copies.corrected(theirs);
-    boolean complete = kept.equals(theirs.entries());
-    Set<String> unwritten = theirs.freshness().isCurrent() ? copies.unwritten(theirs) : Set.of();
-    Freshness written = pending.update(service, unwritten, nowNanos);
+    ServiceView kept = copies.corrected(theirs);
+    boolean current = theirs.freshness().isCurrent();
+    Freshness written =
+        pending.update(service, current ? copies.unwritten(kept) : Set.of(), nowNanos);
     boolean steady =
-        complete
-            && theirs.freshness().isCurrent()
-            && snapshot().service(service).freshness().isCurrent();
-    Predicate<ServiceEntry> critical = entry -> entry.instance().health() == HealthStatus.CRITICAL;
-    if (!steady && kept.stream().allMatch(critical) && copies.areExpected(service)) {
-      return ServiceView.of(service, kept, theirs.freshness().and(NOT_WRITTEN));
-    }
-    Freshness freshness = theirs.freshness().and(copies.freshnessOfCorrection(theirs)).and(written);
-    return complete
-        ? theirs.withFreshness(freshness)
-        : ServiceView.of(theirs.service(), kept, freshness);
+        current && kept.equals(theirs) && snapshot().service(service).freshness().isCurrent();
+    Freshness doubt =
+        !steady && copies.lackWhatMembersHave(kept)
+            ? NOT_WRITTEN
+            : copies.freshnessOfCorrection(theirs).and(written);
+    return kept.withFreshness(theirs.freshness().and(doubt));
   }
 
   /** No source reports that a write has become overdue. */

@@ -61,14 +61,16 @@ public final class MemberCopies {
    * Consul's entries of a service as far as gossip can correct them. An {@linkplain #outdated
    * outdated} copy turns critical or drains if its original does, and is omitted otherwise. A
    * critical copy stays, so that monitoring sees it.
+   *
+   * @return the same view if no copy is outdated
    */
-  public List<ServiceEntry> corrected(ServiceView copies) {
+  public ServiceView corrected(ServiceView copies) {
     if (copies.isEmpty()) {
-      return List.of();
+      return copies;
     }
     Predicate<ServiceEntry> wrong = outdated(copies.service()).and(MemberCopies::isHealthy);
     if (copies.entries().stream().noneMatch(wrong)) {
-      return copies.entries();
+      return copies;
     }
     Map<String, ServiceEntry> originals =
         byIdentity(gossip.service(copies.service()), Origin::ofGossip);
@@ -81,7 +83,7 @@ public final class MemberCopies {
         corrected.add(withdrawnLike(original.instance(), copy));
       }
     }
-    return corrected;
+    return ServiceView.of(copies.service(), corrected, copies.freshness());
   }
 
   private static ServiceEntry withdrawnLike(ServiceInstance original, ServiceEntry copy) {
@@ -95,7 +97,9 @@ public final class MemberCopies {
 
   /**
    * The identities of the healthy originals whose copies differ in what callers select by. A
-   * missing copy counts only if no healthy instance is left, because ACLs may refuse it for good.
+   * missing copy counts only if no other takes calls, because ACLs may refuse it for good.
+   *
+   * @param copies already {@linkplain #corrected(ServiceView) corrected}
    */
   public Set<String> unwritten(ServiceView copies) {
     List<ServiceEntry> originals =
@@ -104,12 +108,12 @@ public final class MemberCopies {
       return Set.of();
     }
     Map<String, ServiceEntry> written = byIdentity(copies, this::originOf);
-    boolean noneIsHealthy = copies.entries().stream().noneMatch(MemberCopies::isHealthy);
+    boolean noneTakesCalls = copies.entries().stream().noneMatch(MemberCopies::takesCalls);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
       String identity = Origin.ofGossip(original).identity();
       ServiceEntry copy = written.get(identity);
-      if (copy == null ? noneIsHealthy : !isSelectedAlike(original.instance(), copy.instance())) {
+      if (copy == null ? noneTakesCalls : !isSelectedAlike(original.instance(), copy.instance())) {
         unwritten.add(identity);
       }
     }
@@ -165,6 +169,14 @@ public final class MemberCopies {
         .filter(filter)
         .map(entry -> Origin.ofGossip(entry).identity())
         .collect(toSet());
+  }
+
+  /**
+   * Whether no copy takes calls, although a member that registers in Consul has such an instance.
+   */
+  public boolean lackWhatMembersHave(ServiceView copies) {
+    return copies.entries().stream().noneMatch(MemberCopies::takesCalls)
+        && areExpected(copies.service());
   }
 
   /** Whether a member has a healthy instance of this service, and registers it in Consul. */

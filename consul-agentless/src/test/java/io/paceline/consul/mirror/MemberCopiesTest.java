@@ -64,13 +64,13 @@ final class MemberCopiesTest {
     Instant end = Instant.ofEpochSecond(1_000);
     ServiceView copies = view(copyAt("10.0.0.1"));
 
-    assertThat(withOriginal(WEB.toBuilder().putCheck(CRITICAL)).corrected(copies))
+    assertThat(withOriginals(WEB.toBuilder().putCheck(CRITICAL)).corrected(copies).entries())
         .extracting(entry -> entry.instance().health())
         .containsExactly(HealthStatus.CRITICAL);
-    assertThat(withOriginal(WEB.toBuilder().drainingUntil(end)).corrected(copies))
+    assertThat(withOriginals(WEB.toBuilder().drainingUntil(end)).corrected(copies).entries())
         .extracting(entry -> entry.instance().drainingUntil())
         .containsExactly(Optional.of(end));
-    assertThat(withoutOriginals(Freshness.CURRENT).corrected(copies)).isEmpty();
+    assertThat(withoutOriginals(Freshness.CURRENT).corrected(copies).entries()).isEmpty();
   }
 
   @Test
@@ -79,28 +79,40 @@ final class MemberCopiesTest {
     ServiceEntry critical =
         ServiceEntry.of(copy.instance().toBuilder().putCheck(CRITICAL).build(), copy.node());
 
-    assertThat(withOriginal(WEB.toBuilder()).unwritten(view(copy))).isEmpty();
-    assertThat(withOriginal(WEB.toBuilder()).unwritten(view(critical))).hasSize(1);
-    assertThat(withOriginal(WEB.toBuilder()).corrected(view(critical))).containsExactly(critical);
+    assertThat(withOriginals(WEB.toBuilder()).unwritten(view(copy))).isEmpty();
+    assertThat(withOriginals(WEB.toBuilder()).unwritten(view(critical))).hasSize(1);
+    assertThat(withOriginals(WEB.toBuilder()).corrected(view(critical)).entries())
+        .containsExactly(critical);
     for (ServiceInstance.Builder changed :
         List.of(
             WEB.toBuilder().address("10.6.6.6"),
             WEB.toBuilder().port(666),
             WEB.toBuilder().tags(List.of("primary")))) {
-      assertThat(withOriginal(changed).unwritten(view(copy))).hasSize(1);
-      assertThat(withOriginal(changed).corrected(view(copy))).containsExactly(copy);
+      assertThat(withOriginals(changed).unwritten(view(copy))).hasSize(1);
+      assertThat(withOriginals(changed).corrected(view(copy)).entries()).containsExactly(copy);
     }
+  }
+
+  @Test
+  void draining_copy_does_not_stand_in_for_a_successor_that_is_not_written() {
+    ServiceInstance.Builder draining = WEB.toBuilder().drainingUntil(Instant.ofEpochSecond(1_000));
+    MemberCopies copies = withOriginals(draining, WEB.toBuilder().id("successor"));
+
+    ServiceView corrected = copies.corrected(view(copyAt("10.0.0.1")));
+
+    assertThat(copies.lackWhatMembersHave(corrected)).isTrue();
+    assertThat(copies.unwritten(corrected)).containsExactly("gossip:peer:successor");
   }
 
   @Test
   void tags_that_consul_may_override_are_not_compared() {
     ServiceInstance.Builder original = WEB.toBuilder().tags(List.of("own")).enableTagOverride(true);
-    assertThat(withOriginal(original).unwritten(view(copyAt("10.0.0.1")))).isEmpty();
+    assertThat(withOriginals(original).unwritten(view(copyAt("10.0.0.1")))).isEmpty();
   }
 
   @Test
   void instance_that_acls_may_have_refused_matters_only_if_consul_has_no_healthy_one() {
-    MemberCopies copies = withOriginal(WEB.toBuilder());
+    MemberCopies copies = withOriginals(WEB.toBuilder());
     ServiceEntry foreign =
         ServiceEntry.of(WEB, NodeEntry.builder("ext", "10.9.9.9", "dc1").build());
 
@@ -108,11 +120,13 @@ final class MemberCopiesTest {
     assertThat(copies.unwritten(view())).hasSize(1);
   }
 
-  private MemberCopies withOriginal(ServiceInstance.Builder original) {
+  private MemberCopies withOriginals(ServiceInstance.Builder... originals) {
     NodeEntry owner = NodeEntry.builder("peer", "10.0.0.1", "dc1").build();
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(owner);
-    gossip.put(ServiceEntry.of(original.build(), owner));
+    for (ServiceInstance.Builder original : originals) {
+      gossip.put(ServiceEntry.of(original.build(), owner));
+    }
     return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves);
   }
 
