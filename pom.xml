@@ -29,15 +29,15 @@
 
   <modules>
     <module>catalog</module>
-    <module>tls</module>
-    <module>probes</module>
+    <module>internal/tls</module>
+    <module>internal/probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
-    <module>consul-json</module>
+    <module>internal/consul-json</module>
     <module>consul-agentless</module>
-    <module>consul-http</module>
+    <module>internal/consul-http</module>
     <module>paceline</module>
-    <module>kubernetes</module>
+    <module>internal/kubernetes</module>
     <module>sidecar</module>
     <module>adapters/paceline-bom</module>
     <module>adapters/consul-api</module>
@@ -50,8 +50,8 @@
     <module>adapters/spring-cloud-consul</module>
     <module>testkit</module>
     <module>testkit/spring</module>
-    <module>test-support</module>
-    <module>test-support/fakes</module>
+    <module>tools/test-support</module>
+    <module>tools/test-support/fakes</module>
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
  */
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final String NOT_SHIPPED = "tools|test-support|examples";
+  private static final String NOT_SHIPPED = "tools|examples";
 
   private static List<Path> modules;
   private static JavaClasses classes;
@@ -261,8 +261,10 @@ class ArchitectureTest {
             .anyMatch(arrow -> arrow.from.equals(from) && hasPath(arrows, arrow.to, to));
   }
 
+  /** Returns the name that the diagram uses: the top-level folder, or the folder in internal/. */
   private static String folderOf(JavaClass type) {
-    return ROOT.relativize(fileOf(type)).getName(0).toString();
+    Path file = ROOT.relativize(fileOf(type));
+    return file.getName(file.startsWith("internal") ? 1 : 0).toString();
   }
 
   private static Path fileOf(JavaClass type) {

@@ -6,6 +6,7 @@
     <groupId>io.paceline</groupId>
     <artifactId>paceline-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>consul-json</artifactId>
