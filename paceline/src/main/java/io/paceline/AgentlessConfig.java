@@ -28,8 +28,7 @@ public abstract class AgentlessConfig {
         .reads(ConsulCatalogConfig.builder().build())
         .source(Source.BOTH)
         .shared(SharedServices.NONE)
-        .register(true)
-        .mirror(false);
+        .register(true);
   }
 
   /** A builder with these values. */
@@ -49,9 +48,6 @@ public abstract class AgentlessConfig {
 
   /** See {@link Builder#register}. */
   public abstract boolean register();
-
-  /** See {@link Builder#mirror}. */
-  public abstract boolean mirror();
 
   /** Whether {@link Paceline#catalog} has Consul's services. A gateway then exports them. */
   public final boolean showsConsul() {
@@ -92,25 +88,7 @@ public abstract class AgentlessConfig {
      */
     public abstract Builder register(boolean value);
 
-    /**
-     * Whether to register instances of shared services in the other catalog too. Default: false.
-     */
-    public abstract Builder mirror(boolean value);
-
-    abstract AgentlessConfig autoBuild();
-
-    /**
-     * The configuration.
-     *
-     * @throws IllegalArgumentException if it mirrors without registering
-     */
-    public final AgentlessConfig build() {
-      AgentlessConfig config = autoBuild();
-      if (config.mirror() && !config.register()) {
-        throw new IllegalArgumentException(
-            "an agent that does not register in Consul cannot mirror");
-      }
-      return config;
-    }
+    /** Returns the configuration. */
+    public abstract AgentlessConfig build();
   }
 }

@@ -3,14 +3,13 @@ package io.paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.RegistrySync;
 import io.paceline.consul.Cluster;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
 import io.paceline.consul.ServerDiscovery;
-import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
@@ -49,7 +48,7 @@ public final class ConsulIntegration {
 
   private volatile Optional<AgentlessRegistration> registration = Optional.empty();
   private volatile Optional<DeadPeerReaper> reaper = Optional.empty();
-  private volatile Optional<CatalogMirror> mirror = Optional.empty();
+  private volatile Optional<RegistrySync> sync = Optional.empty();
   private volatile boolean ended;
 
   /**
@@ -82,7 +81,7 @@ public final class ConsulIntegration {
       nodeRegistered.complete(null);
     }
     catalog =
-        config.showsConsul() || config.mirror()
+        config.showsConsul()
             ? Optional.of(parts.add(ConsulCatalog.start(servers, config.reads())))
             : Optional.empty();
     shown =
@@ -136,30 +135,18 @@ public final class ConsulIntegration {
     parts.add(
         members.catalog().watchAll(changed -> own.moveTo(address.get()))); // it lists the node
     own.nodeRegistered().thenRun(() -> nodeRegistered.complete(null));
-    mirror = Optional.of(parts.add(startMirror(own)));
+    sync = Optional.of(parts.add(RegistrySync.start(members, own, catalog)));
     if (!inLanPool) { // in the LAN pool, the servers detect failures themselves
       ReaperConfig peers = ReaperConfig.builder(datacenter).peersOf(ownNode).build();
       reaper = Optional.of(parts.add(DeadPeerReaper.start(servers, peers, members)));
     }
   }
 
-  /** Without shared services, it carries only the local ones to Consul. */
-  private CatalogMirror startMirror(AgentlessRegistration own) {
-    MirrorConfig carried =
-        MirrorConfig.builder(datacenter)
-            .cluster(cluster)
-            .shared(config.mirror() ? config.shared() : SharedServices.NONE)
-            .build();
-    return catalog.isEmpty()
-        ? CatalogMirror.start(members, own, carried)
-        : CatalogMirror.start(members, own, catalog.get(), carried);
-  }
-
   /** Waits until the servers have the local services, if this member writes them. */
   CompletableFuture<Acknowledgements> acknowledged() {
-    return mirror
+    return sync
         .filter(running -> !ended)
-        .map(CatalogMirror::acknowledged)
+        .map(RegistrySync::acknowledged)
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
   }
 
@@ -169,7 +156,7 @@ public final class ConsulIntegration {
       return;
     }
     ended = true;
-    mirror.ifPresent(CatalogMirror::close); // it would otherwise write to the removed node
+    sync.ifPresent(RegistrySync::close); // it would otherwise write to the removed node
     if (registration.isPresent()) {
       // Peers must not wait for slow servers. The gossip node's leave awaits this drain.
       CompletableFuture<Acknowledgements> unused = members.registry().drainAll();
@@ -199,7 +186,7 @@ public final class ConsulIntegration {
     return servers;
   }
 
-  /** Consul's catalog alone; absent if it is neither shown nor mirrored. */
+  /** Consul's catalog alone; absent if it is not shown. */
   public Optional<ConsulCatalog> catalog() {
     return catalog;
   }

@@ -1,7 +1,7 @@
 package io.paceline;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.RegistrySync;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.status.ClusterMember;
@@ -152,7 +152,7 @@ final class Settings {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
     if (consul.filter(AgentlessConfig::register).isPresent()) {
       complete.tag(ClusterMember.ACCESS_TAG, datacenter);
-      complete.serviceValidator(gossip.serviceValidator().andThen(CatalogMirror::requireValid));
+      complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
     }
     WanConfig wan = gossip.wan();
     if (wan.isCandidate() && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
@@ -165,7 +165,6 @@ final class Settings {
     needsGossip(dataDirectory != null, "a data directory");
     needsGossip(mdns != null, "multicast DNS");
     needsGossip(!agentless.showsConsul(), "the source GOSSIP");
-    needsGossip(agentless.mirror(), "the mirror");
     String address;
     if (advertise != null) {
       InetSocketAddress given = LocalAddress.parse(advertise, 0);

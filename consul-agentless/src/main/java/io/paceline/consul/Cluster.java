@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The gossip cluster beside Consul, as far as merging, mirroring and reaping need it. {@code
+ * The gossip cluster beside Consul, as far as merging, registering and reaping need it. {@code
  * GossipCluster.of(node)} provides it. Thread-safe; no method blocks.
  */
 public interface Cluster {

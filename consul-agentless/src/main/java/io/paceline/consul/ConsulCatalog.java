@@ -40,7 +40,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private final Followers followers;
   private final ServerLookups lookups;
 
-  private volatile @Nullable CatalogMirror mirror;
+  private volatile @Nullable RegistrySync sync;
 
   private ConsulCatalog(ServerGroup servers, ConsulCatalogConfig config) {
     this.servers = servers;
@@ -71,7 +71,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> caughtUp() {
-    CatalogMirror writer = mirror;
+    RegistrySync writer = sync;
     return writer == null ? ServiceCatalog.super.caughtUp() : writer.caughtUp();
   }
 
@@ -100,9 +100,9 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return followers.retain(service);
   }
 
-  /** Makes {@link #caughtUp} wait for the mirror that calls {@link #overlay}. */
-  void attach(CatalogMirror writer) {
-    mirror = writer;
+  /** Makes {@link #caughtUp} wait for the sync that calls {@link #overlay}. */
+  void attach(RegistrySync writer) {
+    sync = writer;
   }
 
   /** See {@link SnapshotPublisher#overlay}. */

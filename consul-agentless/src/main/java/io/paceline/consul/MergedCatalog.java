@@ -25,13 +25,13 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
-import io.paceline.consul.mirror.AwaitedCopies;
-import io.paceline.consul.mirror.CorrectedLookups;
-import io.paceline.consul.mirror.FormerAddresses;
-import io.paceline.consul.mirror.MemberCopies;
-import io.paceline.consul.mirror.Origin;
-import io.paceline.consul.mirror.PendingWrites;
-import io.paceline.consul.mirror.Tasks;
+import io.paceline.consul.merge.AwaitedCopies;
+import io.paceline.consul.merge.CorrectedLookups;
+import io.paceline.consul.merge.FormerAddresses;
+import io.paceline.consul.merge.MemberCopies;
+import io.paceline.consul.merge.InstanceIdentity;
+import io.paceline.consul.merge.PendingWrites;
+import io.paceline.consul.merge.Tasks;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
 import io.paceline.consul.status.ClusterMember;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A shared service ({@link SharedServices}) has the instances of both. For an instance in
  *       both, gossip wins.
  *   <li>Any other service that Consul has had since the start comes from Consul only. Consul's ACLs
- *       protect it, and gossip has none. A {@link CatalogMirror} keeps the local member's instances
+ *       protect it, and gossip has none. A {@link RegistrySync} keeps the local member's instances
  *       current.
  *   <li>A service unknown to Consul comes from gossip.
  * </ol>
@@ -141,7 +141,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     this.consul = consul;
     this.shared = shared;
     this.cluster = cluster;
-    this.inPool = name -> peers.member(name).map(Origin::isOfPool).orElse(false);
+    this.inPool = name -> peers.member(name).map(InstanceIdentity::isOfPool).orElse(false);
     this.names = new ConsulNames(store);
     this.nameList = new NameList(consul.servers(), names, update::wake);
     this.namesLoaded =
@@ -226,7 +226,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   /** In Consul, a member's node may have another name. */
   @Override
   public void requestProbe(ServiceEntry entry) {
-    String member = Origin.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
+    String member = InstanceIdentity.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
     ServiceCatalog members = peers.catalog();
     members
         .snapshot()
@@ -447,10 +447,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       ServiceView theirs, ServiceView ours, MemberCopies copies) {
     Predicate<ServiceEntry> outdated = copies.outdated(ours.service());
     Set<String> known = new HashSet<>();
-    ours.entries().forEach(entry -> known.add(Origin.ofGossip(entry).identity()));
+    ours.entries().forEach(entry -> known.add(InstanceIdentity.ofGossip(entry).key()));
     List<ServiceEntry> added = new ArrayList<>();
     for (ServiceEntry entry : theirs.entries()) {
-      if (!outdated.test(entry) && known.add(copies.originOf(entry).identity())) {
+      if (!outdated.test(entry) && known.add(copies.identityOf(entry).key())) {
         added.add(entry);
       }
     }

@@ -12,7 +12,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.Futures;
-import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.RegistrySync;
 import io.paceline.consul.Cluster;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.probes.NettyProber;
@@ -109,7 +109,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
 
     @Override
     public void validate(ServiceInstance instance) {
-      CatalogMirror.requireValid(instance);
+      RegistrySync.requireValid(instance);
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class DrainCheck {
     if (instance.drainingUntil().isEmpty()) {
       return instance;
     }
-    // The ID of a mirrored instance's check has a prefix of its own.
+    // An ID that is not unique on its node has the instance's ID as a prefix.
     List<CheckReport> others =
         instance.checks().stream().filter(check -> !check.id().contains(ID_PREFIX)).toList();
     return instance.toBuilder().checks(others).build();

@@ -3,8 +3,8 @@ package io.paceline.catalog.snapshot;
 import io.paceline.catalog.ServiceInstance;
 
 /**
- * Marks the instances that a member copies from another catalog: Consul's, or that of a multicast
- * DNS link. Such an instance is registered on the member's node, but runs elsewhere (ADR 11).
+ * Marks the instances that a member imports from a multicast DNS link. Such an instance is
+ * registered on the member's node, but runs elsewhere.
  */
 public final class MirroredInstances {
   /** The meta key whose value names the source. */

@@ -4,8 +4,7 @@ import io.paceline.validation.Names;
 import java.util.List;
 
 /**
- * The names of the services that gossip and Consul share. Their instances are merged into one view,
- * and {@code CatalogMirror} may register them in the other catalog. Every other name that Consul
+ * The names of the services that gossip and Consul share. Their instances are merged into one view. Every other name that Consul
  * knows is Consul's alone: its ACLs decide which instances there are, and no member of the gossip
  * cluster can add, change or hide one.
  *
@@ -46,11 +45,6 @@ public final class SharedServices {
           "service \"" + name + "\" cannot be shared: clients find Consul's servers by it");
     }
     return lowerCase;
-  }
-
-  /** Whether no service is shared. */
-  public boolean isEmpty() {
-    return names.isEmpty();
   }
 
   /** Whether the service of this name is shared. */

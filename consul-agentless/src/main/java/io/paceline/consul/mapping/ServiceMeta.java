@@ -113,7 +113,7 @@ public final class ServiceMeta {
     Map<Integer, String> strings = new TreeMap<>();
     meta.forEach(
         (key, value) -> {
-          if (!key.startsWith(PREFIX) || key.equals(MirroredInstances.SOURCE_KEY)) {
+          if (!key.startsWith(PREFIX)) {
             plain.put(key, value);
           } else if (key.matches(TXT + "[0-9]{1,2}")) {
             strings.put(Integer.valueOf(key.substring(TXT.length())), value);

@@ -63,7 +63,7 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
       return ServiceMeta.toInstance(node.service(local))
           .tags(local.enableTagOverride() ? copy.instance().tags() : local.tags());
     } catch (IllegalArgumentException e) {
-      return copy.instance().toBuilder(); // invalid for Consul, which the mirror logs
+      return copy.instance().toBuilder(); // invalid for Consul, which RegistrySync logs
     }
   }
 

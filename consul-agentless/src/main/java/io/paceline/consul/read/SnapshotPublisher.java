@@ -137,7 +137,7 @@ public final class SnapshotPublisher {
     }
   }
 
-  /** Only if something changed, or the mirror would wake itself indefinitely. */
+  /** Publishes only if something changed, so that listeners are not woken needlessly. */
   private void publish() {
     long version = current().version();
     CatalogSnapshot built = builder.snapshot();

@@ -20,8 +20,7 @@ import java.util.TreeSet;
  * the ID of every check is unique within the node.
  *
  * <p>A check keeps its ID, because clients recognize maintenance by it and sessions name it. It
- * becomes {@code INSTANCE:ID} only if another check on the node has that ID too, or if its instance
- * is mirrored from elsewhere.
+ * becomes {@code INSTANCE:ID} only if another check on the node has that ID too.
  *
  * @param services by ID, without the checks of the node
  * @param nodeChecks by ID, without the liveness check
@@ -32,8 +31,6 @@ public record NodeEntries(
 
   static NodeEntries of(Collection<ServiceInstance> registered, String livenessId) {
     List<ServiceInstance> instances = registered.stream().map(DrainCheck::addedTo).toList();
-    // A check of the node would also apply to mirrored instances, which run on other hosts.
-    boolean hostsOthers = instances.stream().anyMatch(MirroredInstances::isMirrored);
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();
     Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
     uses.put(livenessId, 1);
@@ -43,9 +40,9 @@ public record NodeEntries(
     reserved.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {
       for (CheckReport check : instance.checks()) {
-        if (check.isNodeCheck() && !hostsOthers && !reserved.contains(check.id())) {
+        if (check.isNodeCheck() && !reserved.contains(check.id())) {
           nodeChecks.putIfAbsent(check.id(), check);
-        } else if (!MirroredInstances.isMirrored(instance)) {
+        } else {
           uses.merge(check.id(), 1, Integer::sum);
         }
       }
@@ -58,7 +55,7 @@ public record NodeEntries(
       for (CheckReport check : instance.checks()) {
         if (!check.isNodeCheck() || !nodeChecks.containsKey(check.id())) {
           boolean keepsId =
-              !MirroredInstances.isMirrored(instance) && uses.getOrDefault(check.id(), 0) == 1;
+              uses.getOrDefault(check.id(), 0) == 1;
           checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check)));
         }
       }

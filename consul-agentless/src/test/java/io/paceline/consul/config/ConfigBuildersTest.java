@@ -24,7 +24,6 @@ final class ConfigBuildersTest {
         ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
     rejects("idle (PT0S)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
     rejects("reapAfter (PT0S)", ReaperConfig.builder("dc1").reapAfter(Duration.ZERO)::build);
-    rejects("datacenter", () -> MirrorConfig.of(""));
     rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
   }

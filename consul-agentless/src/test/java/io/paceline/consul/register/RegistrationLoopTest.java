@@ -204,15 +204,6 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void check_of_the_node_does_not_apply_to_instances_of_other_members() {
-    ServiceInstance carried =
-        service("b").toBuilder().meta(Map.of(MirroredInstances.SOURCE_KEY, "gossip/x")).build();
-    want(inNodeMaintenance("a"), carried);
-    run(Duration.ofSeconds(1));
-    assertThat(consul.field(NODE, "_node_maintenance", "ServiceID")).isEqualTo("a");
-  }
-
-  @Test
   void overridable_tags_stay_as_the_catalog_has_them_until_their_owner_changes_them()
       throws ConsulException {
     ServiceInstance standby =

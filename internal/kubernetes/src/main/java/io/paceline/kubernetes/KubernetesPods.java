@@ -37,7 +37,7 @@ public final class KubernetesPods implements AutoCloseable {
 
   /**
    * Begins the id of a pod's instance. The meta alone does not identify one: an application may use
-   * the same key, and a mirrored instance has the meta of its original. Its use loads no class.
+   * the same key. Its use loads no class.
    */
   public static final String ID_PREFIX = "pod:";
 

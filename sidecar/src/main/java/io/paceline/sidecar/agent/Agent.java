@@ -227,10 +227,6 @@ public final class Agent implements AutoCloseable {
   }
 
   private void logHints(AgentOptions options) {
-    Optional<AgentlessConfig> consul = paceline.consul().map(ConsulIntegration::config);
-    if (consul.filter(config -> config.mirror() && config.shared().isEmpty()).isPresent()) {
-      log.warn("--consul-mirror has no effect: --consul-merge names no service");
-    }
     if (!options.cluster.hasSeeds()) {
       PeerAddress address = PeerAddress.of(paceline.node().localMember().address());
       log.info(

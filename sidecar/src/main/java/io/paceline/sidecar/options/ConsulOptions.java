@@ -156,15 +156,6 @@ public final class ConsulOptions {
   private boolean register = true;
 
   @Option(
-      names = "--consul-mirror",
-      description = {
-        "copy the instances of the services in --consul-merge between gossip and Consul,"
-            + " in both directions",
-        "Only one member of the cluster copies each instance."
-      })
-  private boolean mirror;
-
-  @Option(
       names = LAN,
       description = {
         "join the LAN gossip pool of Consul's servers, as a Consul client does",
@@ -212,7 +203,6 @@ public final class ConsulOptions {
             .source(source())
             .shared(naming("--consul-merge", () -> SharedServices.of(shared)))
             .register(register)
-            .mirror(mirror)
             .build());
   }
 

@@ -129,20 +129,19 @@ class AgentConsulInteropTest {
         "/v1/catalog/register",
         "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"open\",\"Port\":71}}");
     try (Agent agent =
-        Agents.start("merging", "--consul-merge open --consul-mirror --consul " + consul.http())) {
+        Agents.start("merging", "--consul-merge open --consul " + consul.http())) {
       String join = "--join 127.0.0.1:" + agent.gossipAddress().getPort();
       try (Agent intruder = Agents.start("intruder", join)) {
         register(intruder, "legacy", 666);
         register(intruder, "open", 667);
 
         awaitTrue(() -> dig(agent, "open").lines().count() == 2);
-        awaitTrue(() -> consul.get("/v1/health/service/open").contains("\"Port\": 667"));
-        awaitTrue(() -> dig(intruder, "open").lines().count() == 2);
 
         awaitTrue(() -> dig(agent, "legacy").contains(" 70 "));
         assertThat(dig(agent, "legacy")).doesNotContain(" 666 ");
         assertThat(curl(agent, "legacy")).contains("\"Port\":70").doesNotContain("666");
         assertThat(consul.get("/v1/health/service/legacy")).doesNotContain("666");
+        assertThat(consul.get("/v1/health/service/open")).doesNotContain("\"Port\": 667");
       }
     }
   }
@@ -323,20 +322,6 @@ class AgentConsulInteropTest {
 
       far.kill();
       assertThat(dig(agent, "+comments", "other.service.dc2.consul", "A")).contains("SERVFAIL");
-    }
-  }
-
-  @Test
-  void mirrored_instance_keeps_the_checks_of_its_node() throws Exception {
-    consul.put(
-        "/v1/catalog/register",
-        """
-        {"Node": "full", "Address": "10.9.9.8", "Service": {"Service": "files"},
-         "Check": {"Name": "disk", "Status": "critical"}}""");
-    String mirroring = "--consul-dns gossip --consul-merge files --consul-mirror --consul ";
-    try (Agent agent = Agents.start("mirroring", mirroring + consul.http())) {
-      awaitTrue(() -> curl(agent, "files").contains("10.9.9.8"));
-      assertThat(curl(agent, "files?passing")).isEqualTo("[]");
     }
   }
 

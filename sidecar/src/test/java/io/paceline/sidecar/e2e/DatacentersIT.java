@@ -88,15 +88,14 @@ class DatacentersIT {
               "--export=*",
               "--consul=" + consul.http(),
               "--consul-merge=*",
-              "--consul-max-stale=2s",
-              "--consul-mirror");
+              "--consul-max-stale=2s");
       RunningAgent moved = gateway(ca, "moved", "dc2", "--export=*", "--join-wan", old.wan());
       api.register(moved, "web", 2);
 
       awaitSrv(moved, "legacy.service", "2 1 1 0a000001.addr.dc1.consul.");
       awaitSrv(old, "web.service", "2 1 2 moved.node.dc2.consul.");
 
-      api.register(old, "{\"Name\": \"later\"}"); // shows that the mirror has run since the import
+      api.register(old, "{\"Name\": \"later\"}"); // shows that the sync has run since the import
       await().until(() -> consul.get("/v1/catalog/services").contains("later"));
       assertThat(consul.get("/v1/catalog/services")).doesNotContain("web");
       assertThat(srv(moved, "web.service.dc1")).isEmpty();

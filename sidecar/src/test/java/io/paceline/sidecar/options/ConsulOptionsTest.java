@@ -47,9 +47,8 @@ class ConsulOptionsTest {
     assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.STALE);
     assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.BOTH);
-    assertThat(settings.shared().isEmpty()).isTrue();
+    assertThat(settings.shared().contains("web")).isFalse();
     assertThat(settings.register()).isTrue();
-    assertThat(settings.mirror()).isFalse();
     assertThat(settings.servers().token().toString()).contains("none");
   }
 
@@ -58,13 +57,12 @@ class ConsulOptionsTest {
     AgentlessConfig settings =
         settings(
             "--consul c --consul-dns consul --consul-consistency consistent"
-                + " --consul-max-stale 5m --consul-register true --consul-mirror"
+                + " --consul-max-stale 5m --consul-register true"
                 + " --consul-merge web,db --consul-merge api-*");
     assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.CONSUL);
     assertThat(List.of("web", "db", "api-orders")).allMatch(settings.shared()::contains);
     assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
     assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofMinutes(5));
-    assertThat(settings.mirror()).isTrue();
   }
 
   @Test
@@ -112,8 +110,6 @@ class ConsulOptionsTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "--consul-mirror;--consul-mirror needs --consul",
-        "--consul c --consul-register false --consul-mirror; cannot mirror",
         "--consul-merge web;--consul-merge needs --consul",
         "--consul c --consul-merge web,; --consul-merge: shared service (\"\")",
         "--consul c --consul-merge consul; cannot be shared",

@@ -12,7 +12,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
-import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.RegistrySync;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
@@ -53,7 +53,7 @@ final class RegistryContractTest {
           GossipNode.start(
               GossipConfig.local("a")
                   .bind("127.0.0.1", 0)
-                  .serviceValidator(CatalogMirror::requireValid)
+                  .serviceValidator(RegistrySync::requireValid)
                   .build());
       registry = node.catalog();
       stop = node::shutdown;

@@ -1,4 +1,4 @@
-package io.paceline.consul.mirror;
+package io.paceline.consul.merge;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.validation.Names;

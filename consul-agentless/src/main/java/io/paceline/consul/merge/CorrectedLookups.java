@@ -1,4 +1,4 @@
-package io.paceline.consul.mirror;
+package io.paceline.consul.merge;
 
 import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.NodeEntry;

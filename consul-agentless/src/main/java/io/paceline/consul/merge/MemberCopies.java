@@ -1,4 +1,4 @@
-package io.paceline.consul.mirror;
+package io.paceline.consul.merge;
 
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
@@ -52,9 +52,9 @@ public final class MemberCopies {
     this.moves = moves;
   }
 
-  /** The origin of an entry of Consul's catalog. */
-  public Origin originOf(ServiceEntry copy) {
-    return Origin.ofConsul(copy, cluster, name -> isMember(name, Origin::isOfPool));
+  /** Returns the identity of an entry of Consul's catalog. */
+  public InstanceIdentity identityOf(ServiceEntry copy) {
+    return InstanceIdentity.ofConsul(copy, cluster, name -> isMember(name, InstanceIdentity::isOfPool));
   }
 
   /**
@@ -73,10 +73,10 @@ public final class MemberCopies {
       return copies;
     }
     Map<String, ServiceEntry> originals =
-        byIdentity(gossip.service(copies.service()), Origin::ofGossip);
+        byIdentity(gossip.service(copies.service()), InstanceIdentity::ofGossip);
     List<ServiceEntry> corrected = new ArrayList<>();
     for (ServiceEntry copy : copies.entries()) {
-      ServiceEntry original = originals.get(originOf(copy).identity());
+      ServiceEntry original = originals.get(identityOf(copy).key());
       if (!wrong.test(copy)) {
         corrected.add(copy);
       } else if (original != null && !hasGoneOwner(copy) && !hasMovedOwner(copy)) {
@@ -107,14 +107,14 @@ public final class MemberCopies {
     if (originals.isEmpty()) {
       return Set.of();
     }
-    Map<String, ServiceEntry> written = byIdentity(copies, this::originOf);
+    Map<String, ServiceEntry> written = byIdentity(copies, this::identityOf);
     boolean noneTakesCalls = copies.entries().stream().noneMatch(MemberCopies::takesCalls);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
-      String identity = Origin.ofGossip(original).identity();
-      ServiceEntry copy = written.get(identity);
+      String key = InstanceIdentity.ofGossip(original).key();
+      ServiceEntry copy = written.get(key);
       if (copy == null ? noneTakesCalls : !isSelectedAlike(original.instance(), copy.instance())) {
-        unwritten.add(identity);
+        unwritten.add(key);
       }
     }
     return unwritten;
@@ -129,9 +129,9 @@ public final class MemberCopies {
   }
 
   private static Map<String, ServiceEntry> byIdentity(
-      ServiceView view, Function<ServiceEntry, Origin> origin) {
+      ServiceView view, Function<ServiceEntry, InstanceIdentity> identity) {
     Map<String, ServiceEntry> entries = new HashMap<>();
-    view.entries().forEach(entry -> entries.put(origin.apply(entry).identity(), entry));
+    view.entries().forEach(entry -> entries.put(identity.apply(entry).key(), entry));
     return entries;
   }
 
@@ -155,19 +155,19 @@ public final class MemberCopies {
     Set<String> serving = identities(originals, MemberCopies::takesCalls);
     Set<String> healthy = identities(originals, MemberCopies::isHealthy);
     return copy -> {
-      Origin origin = originOf(copy);
-      String owner = origin.member().orElse("");
+      InstanceIdentity identity = identityOf(copy);
+      String owner = identity.member().orElse("");
       Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
       return gossip.node(owner).isPresent()
-          && (isMember(owner, MemberCopies::registers) || Origin.isCarried(copy.instance()))
-          && (hasMovedOwner(copy) || !matching.contains(origin.identity()));
+          && isMember(owner, MemberCopies::registers)
+          && (hasMovedOwner(copy) || !matching.contains(identity.key()));
     };
   }
 
   private static Set<String> identities(ServiceView originals, Predicate<ServiceEntry> filter) {
     return originals.entries().stream()
         .filter(filter)
-        .map(entry -> Origin.ofGossip(entry).identity())
+        .map(entry -> InstanceIdentity.ofGossip(entry).key())
         .collect(toSet());
   }
 
@@ -227,20 +227,20 @@ public final class MemberCopies {
   }
 
   private boolean hasGoneOwner(ServiceEntry copy) {
-    return isMember(originOf(copy).member().orElse(""), this::isGone);
+    return isMember(identityOf(copy).member().orElse(""), this::isGone);
   }
 
   private boolean hasMovedOwner(ServiceEntry copy) {
     return copy.instance().address().isEmpty()
-        && moves.hasLeft(originOf(copy).member().orElse(""), copy.address());
+        && moves.hasLeft(identityOf(copy).member().orElse(""), copy.address());
   }
 
   private boolean hasFailedOwner(ServiceEntry copy) {
-    return isMember(originOf(copy).member().orElse(""), owner -> owner.status() == Status.FAILED);
+    return isMember(identityOf(copy).member().orElse(""), owner -> owner.status() == Status.FAILED);
   }
 
   private boolean hasCrashedOwner(ServiceEntry copy) {
-    return originOf(copy).member().flatMap(gossip::node).filter(NodeEntry::crashed).isPresent();
+    return identityOf(copy).member().flatMap(gossip::node).filter(NodeEntry::crashed).isPresent();
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.paceline.consul.mirror;
+package io.paceline.consul.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.paceline.consul.mirror;
+package io.paceline.consul.merge;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

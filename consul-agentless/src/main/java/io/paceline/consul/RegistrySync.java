@@ -1,0 +1,217 @@
+package io.paceline.consul;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.merge.Tasks;
+import io.paceline.consul.read.OwnInstances;
+import io.paceline.consul.register.OwnNode;
+import io.paceline.consul.status.ConsulException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the services of the local registry registered in Consul, as the anti-entropy of Consul's
+ * agent does.
+ *
+ * <p>Thread-safe; a dedicated thread does the work.
+ */
+public final class RegistrySync implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RegistrySync.class);
+
+  private final Cluster cluster;
+  private final AgentlessRegistration registration;
+  private final Optional<ConsulCatalog> catalog;
+  private final OwnNode node;
+  private final ExecutorService loop =
+      Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-sync"));
+  private final CoalescedTask update =
+      new CoalescedTask("the sync with Consul", () -> this.update.call(this::reconcile), loop);
+  private final Subscription watch;
+
+  // owned by the loop
+  private long reconciledVersion; // of the gossip catalog
+  private Map<String, ServiceInstance> registered = Map.of();
+
+  private RegistrySync(
+      Cluster cluster, AgentlessRegistration registration, Optional<ConsulCatalog> catalog) {
+    this.cluster = cluster;
+    this.registration = registration;
+    this.catalog = catalog;
+    this.node = new OwnNode(registration.config(), field -> true);
+    this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), loop);
+  }
+
+  /**
+   * Starts syncing. The caller closes the registration and the catalog afterwards.
+   *
+   * @param catalog shows changes to the local instances without waiting for Consul; a new instance
+   *     appears there when Consul has accepted it
+   */
+  public static RegistrySync start(
+      Cluster cluster, AgentlessRegistration registration, Optional<ConsulCatalog> catalog) {
+    RegistrySync sync = new RegistrySync(cluster, registration, catalog);
+    catalog.ifPresent(shown -> shown.attach(sync));
+    return sync;
+  }
+
+  /**
+   * Checks a local instance before it enters gossip, so that its owner learns what Consul would
+   * reject. An instance that is not written to Consul is not checked.
+   *
+   * @throws IllegalArgumentException naming Consul's rule
+   */
+  public static void requireValid(ServiceInstance instance) {
+    if (belongsInConsul(instance)) {
+      AgentlessRegistration.requireValid(instance);
+    }
+  }
+
+  /**
+   * An import from multicast DNS is not written, because any device on the link could announce a
+   * service that Consul's ACLs protect. An external node is registered in Consul directly.
+   */
+  private static boolean belongsInConsul(ServiceInstance instance) {
+    return !MirroredInstances.isMirrored(instance) && instance.externalNode().isEmpty();
+  }
+
+  /** Completes when the catalog shows what the local registry had published before the call. */
+  CompletableFuture<Void> caughtUp() {
+    long wanted = cluster.catalog().snapshot().version();
+    return Tasks.runUnlessClosed(
+        loop,
+        () -> {
+          if (reconciledVersion < wanted) {
+            update.call(this::reconcile);
+          }
+        });
+  }
+
+  /**
+   * Waits until Consul's servers have what the local registry had published before the call, for
+   * {@link Acknowledgements#TIME_LIMIT} at most. Never fails.
+   */
+  public CompletableFuture<Acknowledgements> acknowledged() {
+    Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
+    CompletableFuture<Acknowledgements> written =
+        caughtUp()
+            .thenCompose(reconciled -> registration.written())
+            .handleAsync(
+                (ok, failure) -> failure == null ? Acknowledgements.of(1, List.of()) : missing,
+                SharedThreads.EXECUTOR);
+    return SharedThreads.completeAfter(Acknowledgements.TIME_LIMIT, written, missing);
+  }
+
+  private void reconcile() {
+    CatalogSnapshot snapshot = cluster.catalog().snapshot(); // never ahead of the registry
+    reconciledVersion = snapshot.version();
+    Map<String, ServiceInstance> wanted =
+        wanted(cluster.registry().registrations(), snapshot, cluster.localName());
+    String address =
+        snapshot
+            .node(cluster.localName())
+            .map(NodeEntry::address)
+            .orElse(registration.config().address());
+    catalog.ifPresent(
+        shown -> shown.overlay(new OwnInstances(node, address, node.entries(wanted.values()))));
+    for (String id : registered.keySet()) {
+      if (!wanted.containsKey(id)) {
+        CompletableFuture<Boolean> unused = registration.deregister(id);
+      }
+    }
+    for (ServiceInstance instance : wanted.values()) {
+      if (!instance.equals(registered.get(instance.id()))) {
+        register(instance);
+      }
+    }
+    registered = wanted;
+  }
+
+  /** Returns the instances that the given member should have in Consul, by ID. */
+  static Map<String, ServiceInstance> wanted(
+      List<ServiceInstance> registrations, CatalogSnapshot published, String member) {
+    Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+    for (ServiceInstance instance : registrations) {
+      if (belongsInConsul(instance)) {
+        wanted.put(instance.id(), withPublishedOutputs(instance, published, member));
+      }
+    }
+    return wanted;
+  }
+
+  /**
+   * The registry delays a change that affects only a check's output. Consul gets it no sooner than
+   * gossip does, because each write wakes every watcher of the service.
+   */
+  private static ServiceInstance withPublishedOutputs(
+      ServiceInstance instance, CatalogSnapshot snapshot, String member) {
+    Optional<ServiceInstance> published =
+        snapshot.service(instance.service()).entries().stream()
+            .filter(entry -> entry.node().name().equals(member))
+            .map(ServiceEntry::instance)
+            .filter(candidate -> candidate.id().equals(instance.id()))
+            .findFirst();
+    List<CheckReport> checks = new ArrayList<>();
+    for (CheckReport check : instance.checks()) {
+      checks.add(
+          published
+              .flatMap(shown -> shown.check(check.id()))
+              .filter(shown -> shown.status() == check.status())
+              .map(shown -> check.toBuilder().output(shown.output()).build())
+              .orElse(check));
+    }
+    return instance.toBuilder().checks(checks).build();
+  }
+
+  /** A rejected instance is logged once, and again after it changes. */
+  private void register(ServiceInstance instance) {
+    try {
+      CompletableFuture<Void> unused =
+          registration
+              .register(instance, ConsulToken.ofService(cluster.registry(), instance.id()))
+              .whenComplete((done, failure) -> logFailure(instance, failure));
+    } catch (IllegalArgumentException e) {
+      logFailure(instance, e);
+    }
+  }
+
+  private void logFailure(ServiceInstance instance, @Nullable Throwable failure) {
+    // The registration logs what the servers refuse.
+    if (failure != null
+        && !(Futures.unwrap(failure) instanceof ConsulException)
+        && !loop.isShutdown()) {
+      log.warn("could not register service {} in Consul: {}", instance.id(), failure.toString());
+    }
+  }
+
+  /** Stops syncing. Existing registrations are kept. */
+  @Override
+  public void close() {
+    watch.close();
+    update.close();
+    CompletableFuture<Void> unused =
+        Tasks.runUnlessClosed(loop, () -> catalog.ifPresent(shown -> shown.overlay(null)));
+    loop.shutdown();
+  }
+}

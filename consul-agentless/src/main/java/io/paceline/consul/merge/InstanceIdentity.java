@@ -1,0 +1,51 @@
+package io.paceline.consul.merge;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.status.ClusterMember;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Identifies an instance in both catalogs, so that Consul's copy of a member's instance can be
+ * matched with its original in gossip.
+ *
+ * @param member the member that owns the instance; absent if no member of this cluster does
+ * @param key equal for a copy and its original, and different for all other instances
+ */
+public record InstanceIdentity(Optional<String> member, String key) {
+  /** Returns the identity of an entry in the gossip catalog. */
+  public static InstanceIdentity ofGossip(ServiceEntry entry) {
+    return ofMember(entry.node().name(), entry);
+  }
+
+  /**
+   * Returns the identity of an entry in Consul's catalog.
+   *
+   * @param cluster identifies this cluster's nodes in Consul
+   * @param inPool whether a node of Consul's is a member of this cluster, which is Consul's own LAN
+   *     pool then
+   */
+  public static InstanceIdentity ofConsul(
+      ServiceEntry entry, String cluster, Predicate<String> inPool) {
+    String node = entry.node().name();
+    Map<String, String> meta = entry.node().meta();
+    if ("paceline".equals(meta.get("agentless")) && cluster.equals(meta.get("gossip"))) {
+      return ofMember(meta.getOrDefault("member", ""), entry);
+    }
+    return inPool.test(node)
+        ? ofMember(node, entry)
+        : new InstanceIdentity(Optional.empty(), "consul:" + node + ":" + entry.instance().id());
+  }
+
+  private static InstanceIdentity ofMember(String member, ServiceEntry entry) {
+    return new InstanceIdentity(
+        Optional.of(member), "gossip:" + member + ":" + entry.instance().id());
+  }
+
+  /** Whether this member says that it is an agent of Consul's LAN pool, or acts as one. */
+  public static boolean isOfPool(ClusterMember member) {
+    String role = member.tags().getOrDefault("role", "");
+    return role.equals("node") || role.equals("consul");
+  }
+}
