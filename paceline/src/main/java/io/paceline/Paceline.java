@@ -211,7 +211,6 @@ public final class Paceline implements AutoCloseable {
             name(),
             node().catalog(),
             registry(),
-            catalog,
             services -> node().setIncompleteServices("mdns", services)));
   }
 

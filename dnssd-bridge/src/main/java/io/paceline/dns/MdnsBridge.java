@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Publishes selected services by multicast DNS (RFC 6762), and imports selected service types from
+ * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected service types from
  * the link into the catalog. What a member of the cluster has published is not imported.
  *
  * <p>It runs on one daemon thread. JmDNS, which adds another, is started only if a type is browsed.
@@ -34,13 +34,12 @@ public final class MdnsBridge implements AutoCloseable {
    */
   public static MdnsBridge start(
       MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
-    return start(config, node, catalog, registry, catalog, services -> {});
+    return start(config, node, catalog, registry, services -> {});
   }
 
   /**
-   * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, but publishes from
-   * another catalog, such as one that is merged with Consul's. The first catalog still decides
-   * which node imports an instance.
+   * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, and also reports
+   * which imports may be incomplete.
    *
    * @param incomplete is told the browsed services whose imports may be incomplete, initially and
    *     after each change; it must not block. With {@code GossipNode.setIncompleteServices}, no
@@ -51,18 +50,16 @@ public final class MdnsBridge implements AutoCloseable {
       String node,
       ServiceCatalog catalog,
       ServiceRegistry registry,
-      ServiceCatalog published,
       Consumer<Set<String>> incomplete) {
     DnsLibraries.requireForMulticast();
     requireNonNull(node, "node");
     requireNonNull(catalog, "catalog");
     requireNonNull(registry, "registry");
-    requireNonNull(published, "published");
     requireNonNull(incomplete, "incomplete");
     if (config.browse().isEmpty()) {
       deregisterImports(registry);
     }
-    return new MdnsBridge(new MdnsDriver(config, node, catalog, registry, published, incomplete));
+    return new MdnsBridge(new MdnsDriver(config, node, catalog, registry, incomplete));
   }
 
   /** Deregisters the imports of an earlier run. For a node that no longer imports. */

@@ -29,7 +29,6 @@ public abstract class MdnsConfig {
         .address(address)
         .otherLinks(List.of())
         .publish(List.of())
-        .proxy(List.of())
         .browse(List.of());
   }
 
@@ -47,9 +46,6 @@ public abstract class MdnsConfig {
 
   /** The services whose instances on this node are published. */
   public abstract List<String> publish();
-
-  /** The services that are also published for nodes that are not on the link. */
-  public abstract List<String> proxy();
 
   /** The service types that are imported into the catalog, in lower case. */
   public abstract List<String> browse();
@@ -100,12 +96,6 @@ public abstract class MdnsConfig {
     public abstract Builder publish(List<String> value);
 
     /**
-     * The names of services to publish for this node and for every node whose address is outside
-     * the link's subnets. Clients need a route to those instances. Default: none.
-     */
-    public abstract Builder proxy(List<String> value);
-
-    /**
      * An address of each further interface to publish on. Types are browsed on the first link only.
      * Default: none.
      */
@@ -122,7 +112,6 @@ public abstract class MdnsConfig {
     public MdnsConfig build() {
       otherLinks(List.copyOf(otherLinks()));
       publish(List.copyOf(publish()));
-      proxy(List.copyOf(proxy()));
       browse(browse().stream().map(Names::lowerCase).distinct().toList());
 
       MdnsConfig config = autoBuild();
@@ -140,8 +129,6 @@ public abstract class MdnsConfig {
     abstract List<InetAddress> otherLinks();
 
     abstract List<String> publish();
-
-    abstract List<String> proxy();
 
     abstract List<String> browse();
   }

@@ -53,7 +53,7 @@ final class Claims {
     this.hostAddresses = hostAddresses;
     Map<Name, Publication> wanted = new LinkedHashMap<>();
     publications.forEach(publication -> wanted.putIfAbsent(publication.name(), publication));
-    all().removeIf(claim -> isObsolete(claim, wanted.get(claim.publication().name())));
+    byPublication.keySet().retainAll(wanted.keySet());
     byName.values().removeIf(claim -> !byPublication.containsKey(claim.publication().name()));
 
     long firstProbe = firstProbe(now);
@@ -62,15 +62,6 @@ final class Claims {
           .computeIfAbsent(publication.name(), name -> index(new Claim(publication, firstProbe)))
           .update(publication);
     }
-  }
-
-  /**
-   * Two proxies conflict while only one of them has seen a change. The other one tries the original
-   * name again when the change arrives, or the instance would stay on the link twice.
-   */
-  private static boolean isObsolete(Claim claim, @Nullable Publication next) {
-    return next == null
-        || (next.proxied() && claim.isRenamed() && !next.equals(claim.publication()));
   }
 
   private Claim index(Claim claim) {

@@ -55,14 +55,13 @@ public final class MdnsDriver implements AutoCloseable {
   private final MdnsConfig config;
   private final String node;
   private final Name host;
-  private final ServiceCatalog members;
   private final ServiceCatalog catalog;
   private final long startNanos = System.nanoTime();
   private final Selector selector;
   private final List<MdnsLink> links = new ArrayList<>();
   private final Browser browser;
   private final Importer importer;
-  private final List<Subscription> watches = new ArrayList<>();
+  private final Subscription watch;
   private final OwnedThreads thread = new OwnedThreads("paceline-mdns");
 
   private volatile boolean changed;
@@ -77,26 +76,22 @@ public final class MdnsDriver implements AutoCloseable {
   private long nextPublish;
   private long nextScan;
   private final TokenBucket overflowLogs = TokenBucket.onePer(Duration.ofMinutes(1));
-  private final LastKnownEntries entries = new LastKnownEntries();
 
   /**
    * Starts the thread.
    *
-   * @param members shows the node and its registry
-   * @param catalog has the instances to publish
+   * @param catalog shows the registry's instances, and those of the other members
    * @param incomplete is told the browsed services whose imports are incomplete
    */
   public MdnsDriver(
       MdnsConfig config,
       String node,
-      ServiceCatalog members,
-      ServiceRegistry registry,
       ServiceCatalog catalog,
+      ServiceRegistry registry,
       Consumer<Set<String>> incomplete) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(config, node);
-    this.members = members;
     this.catalog = catalog;
     try {
       selector = Selector.open();
@@ -108,16 +103,9 @@ public final class MdnsDriver implements AutoCloseable {
       links.add(new MdnsLink(address, selector, this::now, (from, message, packet) -> {}));
     }
     browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
-    importer = new Importer(config.browsedServices(), node, members, registry, incomplete);
+    importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
-    // Consul's catalog may follow only the services that are watched by name.
-    Publications.services(config)
-        .forEach(service -> watches.add(catalog.watch(service, event -> {})));
-    var local = new LocalWatch(Publications.services(config), this::onChange);
-    watches.add(catalog.watchLoaded(local, SharedThreads.EXECUTOR));
-    if (!members.equals(catalog)) { // a deregistration also counts while the catalog is unknown
-      watches.add(members.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
-    }
+    watch = catalog.watchLoaded(new LocalWatch(config.publish(), this::onChange), SharedThreads.EXECUTOR);
     thread.newThread(this::run).start();
   }
 
@@ -253,19 +241,14 @@ public final class MdnsDriver implements AutoCloseable {
 
   private void publish() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    IpAddress address =
-        members.snapshot().node(node).map(own -> IpAddress.parse(own.address())).orElse(null);
     List<IpAddress> onLinks =
         links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
-    var local = new LocalNode(node, address, host, onLinks);
-    for (String service : Publications.services(config)) {
-      entries.update(service, snapshot.service(service), members.snapshot(), local);
-    }
+    var local = new LocalNode(node, host, onLinks);
     Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted = new Publications(config, local, link.addresses(), entries::of);
+        Publications wanted = new Publications(config, local, link.addresses(), name -> snapshot.service(name).entries());
         link.publish(wanted.all(), hostAddresses);
         reasons.putAll(wanted.rejected());
       }
@@ -282,7 +265,7 @@ public final class MdnsDriver implements AutoCloseable {
   /** Returns when the goodbyes are sent. Idempotent. */
   @Override
   public void close() {
-    watches.forEach(Subscription::close);
+    watch.close();
     closed = true;
     selector.wakeup();
     thread.join(Duration.ofMillis(CLOSE_MILLIS_MAX));

@@ -12,9 +12,8 @@ import org.xbill.DNS.Name;
  *
  * @param name must be unique on the link
  * @param records those of the name, and the shared ones that lead to it
- * @param proxied whether other members may publish the same records
  */
-record Publication(Name name, List<LinkRecord> records, boolean proxied) {
+record Publication(Name name, List<LinkRecord> records) {
   static final Name LOCAL = Name.fromConstantString("local.");
 
   static boolean isHost(Name name) {

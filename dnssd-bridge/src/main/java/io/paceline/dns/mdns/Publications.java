@@ -1,6 +1,5 @@
 package io.paceline.dns.mdns;
 
-import static io.paceline.catalog.snapshot.MirroredInstances.isMirrored;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
@@ -34,11 +33,10 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * What one link should see of a catalog: this host, the selected instances, and a host name for
+ * What one link should see of a catalog: this host, its selected instances, and a host name for
  * each other address of those (RFC 6763). Immutable.
  */
 final class Publications {
-  /** Other members decide how many instances a proxied service has. */
   static final int INSTANCES_MAX = 1_000;
 
   /** With the longest names, a probe with this much TXT data just fits an Ethernet frame. */
@@ -53,7 +51,7 @@ final class Publications {
   static final String HOST_PREFIX = "paceline-";
 
   /**
-   * Begins the host name of an address that is not this host's. All proxies derive the same name,
+   * Begins the host name of an address that is not this host's. All members derive the same name,
    * and it is never the name of a real host.
    */
   static final String ADDRESS_HOST_PREFIX = HOST_PREFIX + "addr-";
@@ -61,22 +59,12 @@ final class Publications {
   /**
    * The publishing member.
    *
-   * @param address its address in the catalog of its registry; null while that has none
    * @param host its host name on the link, before any conflict
    * @param onLinks its addresses on all of its links
    */
-  record LocalNode(String name, @Nullable IpAddress address, Name host, List<IpAddress> onLinks) {
-    /** The address excludes a member of the same name in another cluster of the same Consul. */
-    boolean is(NodeEntry node) {
-      return node.name().equals(name)
-          || (MemberNode.isOf(name, node)
-              && address != null
-              && address.equals(IpAddress.parse(node.address())));
-    }
-  }
+  record LocalNode(String name, Name host, List<IpAddress> onLinks) {}
 
   private final LocalNode local;
-  private final List<LinkAddress> link;
   private final Map<Name, Publication> hosts = new LinkedHashMap<>();
   private final Map<Name, Publication> instances = new LinkedHashMap<>();
   private final Map<String, String> rejected = new LinkedHashMap<>();
@@ -91,16 +79,8 @@ final class Publications {
       List<LinkAddress> link,
       Function<String, List<ServiceEntry>> catalog) {
     this.local = local;
-    this.link = link;
     addHost(local.host(), link.stream().map(LinkAddress::ip).toList());
-    // Our own instances come first, so that other members cannot use up the limit.
-    services(config).forEach(name -> addAll(catalog.apply(name), this::isLocal));
-    config.proxy().forEach(name -> addAll(catalog.apply(name), this::needsProxy));
-  }
-
-  /** The published and the proxied services. */
-  static List<String> services(MdnsConfig config) {
-    return Stream.concat(config.publish().stream(), config.proxy().stream()).distinct().toList();
+    config.publish().stream().distinct().map(catalog).forEach(this::addAll);
   }
 
   /** The configured host name, or one derived from the node's name. */
@@ -124,22 +104,11 @@ final class Publications {
     return rejected;
   }
 
-  private boolean isLocal(ServiceEntry entry) {
-    return local.is(entry.node()) && !isMirrored(entry.instance());
-  }
-
-  /** A member on the link publishes its instances itself; a proxy would conflict with it. */
-  private boolean needsProxy(ServiceEntry entry) {
-    String owner = isMirrored(entry.instance()) ? entry.address() : entry.node().address();
-    byte[] ip = NetUtil.createByteArrayFromIpAddressString(owner);
-    return !isLocal(entry) && (ip == null || link.stream().noneMatch(a -> a.subnetContains(ip)));
-  }
-
-  private void addAll(List<ServiceEntry> entries, Predicate<ServiceEntry> selected) {
+  private void addAll(List<ServiceEntry> entries) {
     List<String> names = InstanceName.of(entries);
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
-      if (selected.test(entry) && isAvailable(entry.instance())) {
+      if (entry.node().name().equals(local.name()) && isAvailable(entry.instance())) {
         try {
           addInstance(entry, names.get(i));
         } catch (IllegalArgumentException e) {
@@ -185,12 +154,12 @@ final class Publications {
         records.add(LinkRecord.pointer(subtype, name));
       }
     }
-    instances.putIfAbsent(name, new Publication(name, List.copyOf(records), !isLocal(entry)));
+    instances.putIfAbsent(name, new Publication(name, List.copyOf(records)));
   }
 
   /** The SRV target; adds its publication where it needs one. */
   private Name target(ServiceEntry entry) {
-    if (isLocal(entry) && entry.instance().address().isEmpty()) {
+    if (entry.instance().address().isEmpty()) {
       return local.host();
     }
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(entry.address());
@@ -202,7 +171,7 @@ final class Publications {
       }
     }
     IpAddress ip = new IpAddress(Bytes.wrap(address.getAddress()));
-    if (isLocal(entry) && (address.isAnyLocalAddress() || isOnlyAddress(ip))) {
+    if (address.isAnyLocalAddress() || isOnlyAddress(ip)) {
       return local.host();
     }
     require(
@@ -226,7 +195,7 @@ final class Publications {
   private void addHost(Name name, List<IpAddress> addresses) {
     List<LinkRecord> records =
         addresses.stream().map(ip -> LinkRecord.of(ip.record(name, 0))).toList();
-    hosts.putIfAbsent(name, new Publication(name, records, !name.equals(local.host())));
+    hosts.putIfAbsent(name, new Publication(name, records));
   }
 
   private static void require(boolean condition, String reason) {

@@ -141,11 +141,11 @@ class AvahiTest {
 
   @Test
   @Order(4)
-  void another_members_instance_is_published_until_it_leaves_and_is_not_imported()
+  void instance_at_another_address_is_published_until_it_ends_and_is_not_imported()
       throws IOException {
-    link.command("register-far", "Orders", "5432");
+    link.command("register-elsewhere", "Orders", "5432");
     Program browse = watch("_db._tcp").await("paceline-addr-0a4d0009.local;10.77.0.9;5432;");
-    link.command("leave-far");
+    link.command("deregister", "Orders");
     browse.await("-;eth0;IPv4;Orders;").process().destroy();
     assertThat(link.command("status")).contains("imported=[]");
   }

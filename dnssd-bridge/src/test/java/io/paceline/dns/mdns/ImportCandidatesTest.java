@@ -55,7 +55,7 @@ class ImportCandidatesTest {
   }
 
   @Test
-  void another_cluster_is_imported_once_the_members_are_known_but_no_proxied_instance() {
+  void another_cluster_is_imported_once_the_members_are_known_but_no_instance_at_an_address_host() {
     SnapshotBuilder joining = new SnapshotBuilder();
     joining.freshness(Freshness.unknown("joining"));
     assertThat(isSelected(seen("a", "printer"), joining.snapshot())).isTrue();

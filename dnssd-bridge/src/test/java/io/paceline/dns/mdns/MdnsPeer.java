@@ -20,24 +20,14 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Two Paceline members as a process on an {@link AvahiLink}: {@code peer} runs the bridge, and
- * {@code far} has no address on the link.
- */
+/** A Paceline member with the bridge, as a process on an {@link AvahiLink}. */
 final class MdnsPeer {
-  private final GossipNode node = member("peer");
-  private final GossipNode far = member("far");
+  private final GossipNode node;
   private @Nullable MdnsBridge bridge;
 
   private MdnsPeer() throws IOException {
-    far.join(List.of("127.0.0.1:" + node.address().getPort())).join();
-  }
-
-  private static GossipNode member(String name) throws IOException {
-    return GossipNode.start(
-        GossipConfig.lan(name)
-            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .build());
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    node = GossipNode.start(GossipConfig.lan("peer").bind(loopback).build());
   }
 
   public static void main(String[] args) throws IOException {
@@ -69,10 +59,9 @@ final class MdnsPeer {
                   node.catalog(),
                   node.catalog());
       case "register" -> node.catalog().register(instance("web", words).build()).join();
-      case "register-far" ->
-          far.catalog().register(instance("db", words).address("10.77.0.9").build()).join();
+      case "register-elsewhere" ->
+          node.catalog().register(instance("db", words).address("10.77.0.9").build()).join();
       case "deregister" -> node.catalog().deregister(words.get(1)).join();
-      case "leave-far" -> far.leave().join();
       case "close" -> requireNonNull(bridge).close();
       default -> {
         return read(words);
@@ -98,8 +87,7 @@ final class MdnsPeer {
   private static MdnsConfig config(List<String> browsed) {
     return MdnsConfig.builder(NetUtil.createInetAddressFromIpAddressString(AvahiLink.PEER))
         .otherLinks(List.of(NetUtil.createInetAddressFromIpAddressString("10.98.0.1")))
-        .publish(List.of("web"))
-        .proxy(List.of("db"))
+        .publish(List.of("web", "db"))
         .browse(browsed)
         .build();
   }

@@ -239,8 +239,8 @@ class ProbingTest {
   }
 
   @Test
-  void two_proxies_share_a_name_and_one_rescues_it_from_the_others_goodbye() {
-    ServiceInstance far = web("Far").node("n2").build();
+  void two_hosts_with_equal_records_share_a_name_and_one_rescues_it_from_the_others_goodbye() {
+    ServiceInstance far = web("Far").address("10.0.0.1").build();
     Host second = link.add("second", "10.9.0.2");
     host.publish(far);
     second.publish(far);
@@ -250,19 +250,6 @@ class ProbingTest {
     host.publish();
     assertThat(link.run(999).get(1).answers())
         .contains("_web._tcp.local. PTR 4500", "paceline-addr-0a000001.local. A 120 flush");
-  }
-
-  @Test
-  void a_proxy_that_sees_a_change_late_returns_to_the_shared_name() {
-    Host second = link.add("second", "10.9.0.2");
-    for (int port : List.of(80, 81)) {
-      for (Host proxy : List.of(host, second)) {
-        proxy.publish(web("Far").node("n2").port(port).build());
-        link.run(5_000);
-      }
-    }
-    assertThat(host.names()).contains("Far");
-    assertThat(second.names()).contains("Far");
   }
 
   @Test

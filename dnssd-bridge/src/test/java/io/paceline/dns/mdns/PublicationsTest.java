@@ -40,7 +40,7 @@ class PublicationsTest {
   }
 
   private Publications publications() {
-    LocalNode local = new LocalNode("n1", IpAddress.parse("10.1.0.1"), name("h.local."), onLinks);
+    LocalNode local = new LocalNode("n1", name("h.local."), onLinks);
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
     return new Publications(
         config.build(), local, link, name -> catalog.snapshot().service(name).entries());
@@ -59,27 +59,10 @@ class PublicationsTest {
     add(OWN, web("warning").putCheck(Catalogs.check(HealthStatus.WARNING)));
     add(OWN, web("critical").putCheck(Catalogs.check(HealthStatus.CRITICAL)));
     add(OWN, web("draining").drainingUntil(Instant.ofEpochSecond(1)));
-    add(OWN, web("mirrored").meta(Map.of(MirroredInstances.SOURCE_KEY, "consul")));
+    add(OWN, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
     add(OWN, web("other").service("db"));
     add(FAR, web("far"));
     assertThat(targets()).containsExactly("warning h.local.");
-  }
-
-  @Test
-  void a_proxy_skips_members_on_the_link_and_imports() {
-    config.proxy(List.of("web"));
-    add(FAR, web("far"));
-    add(FAR, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
-    add(NodeEntry.builder("near", "10.9.1.255", "dc1").build(), web("near"));
-    assertThat(targets()).containsExactly("far paceline-addr-0a090201.local.");
-  }
-
-  @Test
-  void this_members_node_in_consul_is_local() {
-    Map<String, String> meta = Map.of("agentless", "paceline", "member", "n1");
-    add(NodeEntry.builder("paceline-n1", "10.1.0.1", "dc1").meta(meta).build(), web("own"));
-    add(FAR.toBuilder().meta(meta).build(), web("of another cluster"));
-    assertThat(targets()).containsExactly("own h.local.");
   }
 
   @ParameterizedTest
@@ -141,11 +124,9 @@ class PublicationsTest {
   }
 
   @Test
-  void other_members_cannot_displace_our_instances() {
-    config.proxy(List.of("web"));
-    IntStream.range(0, Publications.INSTANCES_MAX).forEach(i -> add(FAR, web("i" + i)));
-    add(OWN, web("own"));
-    assertThat(targets()).hasSize(Publications.INSTANCES_MAX).contains("own h.local.");
+  void instances_beyond_the_limit_are_rejected() {
+    IntStream.rangeClosed(0, Publications.INSTANCES_MAX).forEach(i -> add(OWN, web("i" + i)));
+    assertThat(targets()).hasSize(Publications.INSTANCES_MAX);
     assertThat(publications().rejected()).hasSize(1);
   }
 

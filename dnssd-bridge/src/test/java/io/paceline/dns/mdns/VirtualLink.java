@@ -76,7 +76,7 @@ final class VirtualLink {
     random = new SplittableRandom(seed);
   }
 
-  /** The responder of the node {@code n1}, which publishes and proxies the service {@code web}. */
+  /** The responder of the node {@code n1}, which publishes the service {@code web}. */
   final class Host implements MdnsOutbox {
     final MdnsResponder responder = new MdnsResponder(this, random.split());
     final Set<Bytes> hostAddresses = new HashSet<>();
@@ -87,7 +87,6 @@ final class VirtualLink {
       this.node =
           new LocalNode(
               "n1",
-              addresses.get(0).ip(),
               name(hostName + ".local."),
               addresses.stream().map(LinkAddress::ip).toList());
       this.addresses = addresses;
@@ -96,7 +95,7 @@ final class VirtualLink {
 
     void publish(ServiceInstance... instances) {
       MdnsConfig config =
-          MdnsConfig.builder(addresses.get(0).address()).proxy(List.of("web")).build();
+          MdnsConfig.builder(addresses.get(0).address()).publish(List.of("web")).build();
       var catalog = Catalogs.of(instances);
       Publications wanted =
           new Publications(config, node, addresses, name -> catalog.service(name).entries());

@@ -33,15 +33,6 @@ final class MdnsOptions {
   private List<String> publish = List.of();
 
   @Option(
-      names = "--mdns-proxy",
-      paramLabel = "SERVICE",
-      split = ",",
-      description =
-          "services to publish by multicast DNS, also with the instances of members on"
-              + " other networks")
-  private List<String> proxy = List.of();
-
-  @Option(
       names = "--mdns-browse",
       paramLabel = "_TYPE._tcp",
       split = ",",
@@ -54,9 +45,9 @@ final class MdnsOptions {
   /** Absent without {@code --mdns}. */
   Optional<MdnsConfig> config() throws IOException {
     if (links.isEmpty()) {
-      if (!publish.isEmpty() || !proxy.isEmpty() || !browse.isEmpty()) {
+      if (!publish.isEmpty() || !browse.isEmpty()) {
         throw new IllegalArgumentException(
-            "--mdns-publish, --mdns-proxy and --mdns-browse need --mdns");
+            "--mdns-publish and --mdns-browse need --mdns");
       }
       return Optional.empty();
     }
@@ -72,7 +63,6 @@ final class MdnsOptions {
         MdnsConfig.builder(addresses.get(0))
             .otherLinks(addresses.subList(1, addresses.size()))
             .publish(publish)
-            .proxy(proxy)
             .browse(browse)
             .build());
   }

@@ -10,31 +10,21 @@ import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The packaged agent publishes from the catalog that its DNS and HTTP servers use. */
+/** The packaged agent publishes its services by multicast DNS. */
 @Interop
 class MdnsIT {
   @Test
-  void publishes_its_own_instance_and_proxies_another_as_consul_has_them() throws IOException {
+  void publishes_its_own_instance_while_consul_is_unreachable() throws IOException {
     try (IsolatedHost host = new IsolatedHost();
         IsolatedHost client = new IsolatedHost()) {
       host.connect(client, "eth0");
       host.ip("address add 10.99.0.1/24 dev eth0");
       client.ip("address add 10.99.0.2/24 dev eth0");
-      String db = "-hcl=service { name = \"db\", address = \"10.77.0.9\", port = 5432 }";
-      host.start(
-              RealProgram.CONSUL.path().toString(),
-              "agent",
-              "-dev",
-              "-node=far",
-              "-http-port=18500",
-              "-dns-port=-1",
-              db)
-          .await("Synced service");
       host.write("services/web.json", "{\"service\": {\"name\": \"web\", \"port\": 80}}");
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       String command =
           "exec \"$0\" -XX:TieredStopAtLevel=1 -jar \"$1\" agent --node a --service-dir /run/services"
-              + " --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web --mdns-proxy db"
+              + " --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web"
               + " --mdns-browse _ipp._tcp";
       IsolatedHost.Program agent =
           host.start("sh", "-c", command, java, PacelineJar.path().toString());
@@ -51,12 +41,9 @@ class MdnsIT {
                               "+time=1",
                               "+tries=1",
                               "_web._tcp.local",
-                              "PTR",
-                              "_db._tcp.local",
                               "PTR"))
                       .as("%s", agent.output())
-                      .contains("web\\@paceline-a._web._tcp.local.", " 80 paceline-a.local.")
-                      .contains("db\\@far._db._tcp.local.", "10.77.0.9"));
+                      .contains("web\\@a._web._tcp.local.", " 80 paceline-a.local."));
     }
   }
 }

@@ -73,7 +73,7 @@ class AgentOptionsTest {
     assertThat(Agents.options("").dns.mdns.config()).isEmpty();
     MdnsConfig mdns =
         Agents.options(
-                "--mdns 192.168.1.5,fd00::5 --mdns-proxy c --mdns-publish a,b --mdns-browse _ipp._tcp")
+                "--mdns 192.168.1.5,fd00::5 --mdns-publish a,b --mdns-browse _ipp._tcp")
             .dns
             .mdns
             .config()
@@ -81,7 +81,6 @@ class AgentOptionsTest {
     assertThat(mdns.address().getHostAddress()).isEqualTo("192.168.1.5");
     assertThat(mdns.publish()).containsExactly("a", "b");
     assertThat(mdns.otherLinks()).containsExactly(InetAddress.getByName("fd00::5"));
-    assertThat(mdns.proxy()).containsExactly("c");
     assertThat(mdns.browse()).containsExactly("_ipp._tcp");
   }
 
@@ -188,7 +187,6 @@ class AgentOptionsTest {
           --node --bind               | '--node'
           --node a --node b           | only once
           --mdns-publish web          | need --mdns
-          --mdns-proxy web            | need --mdns
           --kubernetes-allow a:b      | need --kubernetes-node
           --mdns 127.0.0.1:5353       | --mdns takes no port
           --mdns 10.0.0.1 --mdns-browse ipp | mDNS type (ipp) must be _NAME._tcp
