@@ -43,7 +43,6 @@
     <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-http-client</module>
-    <module>adapters/jdk-resolver</module>
     <module>adapters/okhttp-interceptor</module>
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
@@ -603,7 +602,7 @@
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
                 io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
-                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
+                io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
                 io/paceline/spring/**,io/paceline/testkit/**
               </includes>
               <violationSeverity>error</violationSeverity>

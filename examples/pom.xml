@@ -52,10 +52,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>jdk-resolver</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>okhttp-interceptor</artifactId>
     </dependency>
     <dependency>

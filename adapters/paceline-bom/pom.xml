@@ -110,11 +110,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>jdk-resolver</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>okhttp-interceptor</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -77,7 +77,6 @@ module io.paceline.catalog {
   exports io.paceline.validation to
       io.paceline.kubernetes,
       io.paceline.probes,
-      io.paceline.resolver,
       io.paceline.tls,
       io.paceline,
       io.paceline.http,

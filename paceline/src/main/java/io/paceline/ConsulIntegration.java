@@ -3,17 +3,16 @@ package io.paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.RegistrySync;
 import io.paceline.consul.Cluster;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
+import io.paceline.consul.RegistrySync;
 import io.paceline.consul.ServerDiscovery;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
-import io.paceline.consul.config.SharedServices;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.wiring.Parts;
@@ -144,8 +143,7 @@ public final class ConsulIntegration {
 
   /** Waits until the servers have the local services, if this member writes them. */
   CompletableFuture<Acknowledgements> acknowledged() {
-    return sync
-        .filter(running -> !ended)
+    return sync.filter(running -> !ended)
         .map(RegistrySync::acknowledged)
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
   }

@@ -28,8 +28,8 @@ import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.merge.AwaitedCopies;
 import io.paceline.consul.merge.CorrectedLookups;
 import io.paceline.consul.merge.FormerAddresses;
-import io.paceline.consul.merge.MemberCopies;
 import io.paceline.consul.merge.InstanceIdentity;
+import io.paceline.consul.merge.MemberCopies;
 import io.paceline.consul.merge.PendingWrites;
 import io.paceline.consul.merge.Tasks;
 import io.paceline.consul.read.ConsulNames;
@@ -226,7 +226,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   /** In Consul, a member's node may have another name. */
   @Override
   public void requestProbe(ServiceEntry entry) {
-    String member = InstanceIdentity.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
+    String member =
+        InstanceIdentity.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
     ServiceCatalog members = peers.catalog();
     members
         .snapshot()

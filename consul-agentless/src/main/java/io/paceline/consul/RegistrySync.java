@@ -1,11 +1,12 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
@@ -21,12 +22,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.ServiceEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected service types from
- * the link into the catalog. What a member of the cluster has published is not imported.
+ * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected
+ * service types from the link into the catalog. What a member of the cluster has published is not
+ * imported.
  *
  * <p>It runs on one daemon thread. JmDNS, which adds another, is started only if a type is browsed.
  * Thread-safe.

@@ -42,10 +42,9 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoveryHttpClient extends HttpClient {
   private final HttpClient client;
   private final ServiceCatalog catalog;
-  private final ServiceChoosers<String> choosers;
+  private final ServiceChoosers choosers;
 
-  private DiscoveryHttpClient(
-      HttpClient client, ServiceCatalog catalog, ServiceChoosers<String> choosers) {
+  private DiscoveryHttpClient(HttpClient client, ServiceCatalog catalog, ServiceChoosers choosers) {
     this.client = client;
     this.catalog = catalog;
     this.choosers = choosers;
@@ -80,7 +79,7 @@ public final class DiscoveryHttpClient extends HttpClient {
               + " which would be sent again");
     }
     return new DiscoveryHttpClient(
-        client, catalog, new ServiceChoosers<>(service -> choosers.apply(service).build()));
+        client, catalog, new ServiceChoosers(service -> choosers.apply(service).build()));
   }
 
   @Override

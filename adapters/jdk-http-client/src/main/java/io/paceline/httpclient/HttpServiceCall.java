@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpServiceCall<T> {
   private final HttpClient client;
   private final ServiceCatalog catalog;
-  private final ServiceChoosers<String> choosers;
+  private final ServiceChoosers choosers;
   private final HttpRequest request;
   private final BodyHandler<T> handler;
   private final String service;
@@ -46,7 +46,7 @@ final class HttpServiceCall<T> {
   HttpServiceCall(
       HttpClient client,
       ServiceCatalog catalog,
-      ServiceChoosers<String> choosers,
+      ServiceChoosers choosers,
       HttpRequest request,
       BodyHandler<T> handler) {
     this.client = client;

@@ -47,10 +47,10 @@ public final class DiscoveryInterceptor {
    */
 
   private final ServiceCatalog catalog;
-  private final ServiceChoosers<String> choosers;
+  private final ServiceChoosers choosers;
   private final PooledSockets sockets = new PooledSockets();
 
-  private DiscoveryInterceptor(ServiceCatalog catalog, ServiceChoosers<String> choosers) {
+  private DiscoveryInterceptor(ServiceCatalog catalog, ServiceChoosers choosers) {
     this.catalog = catalog;
     this.choosers = choosers;
   }
@@ -79,7 +79,7 @@ public final class DiscoveryInterceptor {
     requireNonNull(choosers, "choosers");
     DiscoveryInterceptor discovery =
         new DiscoveryInterceptor(
-            catalog, new ServiceChoosers<>(service -> choosers.apply(service).build()));
+            catalog, new ServiceChoosers(service -> choosers.apply(service).build()));
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 

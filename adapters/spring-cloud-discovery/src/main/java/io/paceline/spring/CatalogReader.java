@@ -19,7 +19,7 @@ final class CatalogReader {
   private static final String MEMBERS = "consul";
 
   private final ServiceCatalog catalog;
-  private final ServiceChoosers<String> choosers;
+  private final ServiceChoosers choosers;
 
   // Guarded by this.
   private List<String> lastServices = List.of();
@@ -27,7 +27,7 @@ final class CatalogReader {
   CatalogReader(ServiceCatalog catalog, DiscoveryRules rules) {
     this.catalog = catalog;
     this.choosers =
-        new ServiceChoosers<>(
+        new ServiceChoosers(
             service -> rules.restrict(ServiceChooser.builder(catalog, service), service).build());
   }
 

@@ -11,25 +11,23 @@ import org.jspecify.annotations.Nullable;
  * One {@link ServiceChooser} for each name, for a client that is asked for services by name and
  * should keep their instances while the catalog does not know them. It remembers only names that
  * have instances, and of those the 4,096 that were used last. Safe for use by many threads.
- *
- * @param <K> the name of a service, with whatever else determines its chooser
  */
-public final class ServiceChoosers<K> {
+public final class ServiceChoosers {
   private static final int NAMES_MAX = 4_096;
 
-  private final Function<? super K, ServiceChooser> factory;
+  private final Function<String, ServiceChooser> factory;
 
   // Guarded by this.
-  private final Map<K, ServiceChooser> known =
+  private final Map<String, ServiceChooser> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   /** The factory builds the chooser of a name that is not remembered. */
-  public ServiceChoosers(Function<? super K, ServiceChooser> factory) {
+  public ServiceChoosers(Function<String, ServiceChooser> factory) {
     this.factory = requireNonNull(factory, "factory");
   }
 
   /** A name's chooser. Ask again for each call: only the remembered one has the ejections. */
-  public ServiceChooser chooser(K name) {
+  public ServiceChooser chooser(String name) {
     ServiceChooser remembered = get(name);
     ServiceChooser chooser = remembered == null ? factory.apply(name) : remembered;
     if (chooser.selection().isEmpty()) {
@@ -40,20 +38,20 @@ public final class ServiceChoosers<K> {
   }
 
   /** The {@linkplain ServiceChooser#selection selection} of a name's chooser. */
-  public Selection selection(K name) {
+  public Selection selection(String name) {
     return chooser(name).selection();
   }
 
-  private synchronized @Nullable ServiceChooser get(K name) {
+  private synchronized @Nullable ServiceChooser get(String name) {
     return known.get(name);
   }
 
-  private synchronized void forget(K name) {
+  private synchronized void forget(String name) {
     known.remove(name);
   }
 
   /** Concurrent first calls all get the chooser of the first. */
-  private synchronized ServiceChooser remember(K name, ServiceChooser chooser) {
+  private synchronized ServiceChooser remember(String name, ServiceChooser chooser) {
     ServiceChooser first = known.computeIfAbsent(name, unused -> chooser);
     if (known.size() > NAMES_MAX) {
       known.remove(known.keySet().iterator().next());

@@ -4,9 +4,9 @@ import io.paceline.validation.Names;
 import java.util.List;
 
 /**
- * The names of the services that gossip and Consul share. Their instances are merged into one view. Every other name that Consul
- * knows is Consul's alone: its ACLs decide which instances there are, and no member of the gossip
- * cluster can add, change or hide one.
+ * The names of the services that gossip and Consul share. Their instances are merged into one view.
+ * Every other name that Consul knows is Consul's alone: its ACLs decide which instances there are,
+ * and no member of the gossip cluster can add, change or hide one.
  *
  * <p>A name is exact, or a prefix that ends in {@code *}; {@code *} alone means every service.
  * Names are case-insensitive, as in Consul and in DNS. The service {@code consul} is never shared:

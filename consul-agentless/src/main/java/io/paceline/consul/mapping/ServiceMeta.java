@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.json.ServiceJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -54,7 +54,8 @@ public final class MemberCopies {
 
   /** Returns the identity of an entry of Consul's catalog. */
   public InstanceIdentity identityOf(ServiceEntry copy) {
-    return InstanceIdentity.ofConsul(copy, cluster, name -> isMember(name, InstanceIdentity::isOfPool));
+    return InstanceIdentity.ofConsul(
+        copy, cluster, name -> isMember(name, InstanceIdentity::isOfPool));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.paceline.consul.register;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.DrainCheck;
-import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.mapping.NodeIdentity;
 import java.util.ArrayList;
@@ -54,8 +53,7 @@ public record NodeEntries(
       List<CheckReport> checks = new ArrayList<>();
       for (CheckReport check : instance.checks()) {
         if (!check.isNodeCheck() || !nodeChecks.containsKey(check.id())) {
-          boolean keepsId =
-              uses.getOrDefault(check.id(), 0) == 1;
+          boolean keepsId = uses.getOrDefault(check.id(), 0) == 1;
           checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check)));
         }
       }

@@ -7,7 +7,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
@@ -214,7 +213,8 @@ final class RegistrationLoopTest {
         "catalog/register",
         """
         {"Node":"paceline-web-1","SkipNodeUpdate":true,"Service":
-         {"ID":"a","Service":"web","Port":80,"Tags":["primary"],"EnableTagOverride":true}}""");
+         {"ID":"a","Service":"web","Port":80,"Tags":["primary"],"EnableTagOverride":true}}\
+        """);
     int before = consul.raftEntries;
     run(Duration.ofMinutes(2));
     assertThat(consul.raftEntries).isEqualTo(before);

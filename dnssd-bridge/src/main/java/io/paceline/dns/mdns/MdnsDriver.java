@@ -105,7 +105,9 @@ public final class MdnsDriver implements AutoCloseable {
     browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
-    watch = catalog.watchLoaded(new LocalWatch(config.publish(), this::onChange), SharedThreads.EXECUTOR);
+    watch =
+        catalog.watchLoaded(
+            new LocalWatch(config.publish(), this::onChange), SharedThreads.EXECUTOR);
     thread.newThread(this::run).start();
   }
 
@@ -248,7 +250,9 @@ public final class MdnsDriver implements AutoCloseable {
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted = new Publications(config, local, link.addresses(), name -> snapshot.service(name).entries());
+        Publications wanted =
+            new Publications(
+                config, local, link.addresses(), name -> snapshot.service(name).entries());
         link.publish(wanted.all(), hostAddresses);
         reasons.putAll(wanted.rejected());
       }

@@ -86,9 +86,7 @@ final class VirtualLink {
     private Host(String hostName, List<LinkAddress> addresses) {
       this.node =
           new LocalNode(
-              "n1",
-              name(hostName + ".local."),
-              addresses.stream().map(LinkAddress::ip).toList());
+              "n1", name(hostName + ".local."), addresses.stream().map(LinkAddress::ip).toList());
       this.addresses = addresses;
       addresses.forEach(address -> hostAddresses.add(address.ip().bytes()));
     }

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.AgentlessConfig;
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
 import io.paceline.concurrent.Futures;

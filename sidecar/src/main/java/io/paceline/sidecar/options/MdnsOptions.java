@@ -46,8 +46,7 @@ final class MdnsOptions {
   Optional<MdnsConfig> config() throws IOException {
     if (links.isEmpty()) {
       if (!publish.isEmpty() || !browse.isEmpty()) {
-        throw new IllegalArgumentException(
-            "--mdns-publish and --mdns-browse need --mdns");
+        throw new IllegalArgumentException("--mdns-publish and --mdns-browse need --mdns");
       }
       return Optional.empty();
     }

@@ -128,8 +128,7 @@ class AgentConsulInteropTest {
     consul.put(
         "/v1/catalog/register",
         "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"open\",\"Port\":71}}");
-    try (Agent agent =
-        Agents.start("merging", "--consul-merge open --consul " + consul.http())) {
+    try (Agent agent = Agents.start("merging", "--consul-merge open --consul " + consul.http())) {
       String join = "--join 127.0.0.1:" + agent.gossipAddress().getPort();
       try (Agent intruder = Agents.start("intruder", join)) {
         register(intruder, "legacy", 666);
@@ -259,7 +258,8 @@ class AgentConsulInteropTest {
         "/v1/catalog/register",
         """
         {"Node": "bastion", "Address": "10.9.9.7",
-         "Check": {"CheckID": "disk", "Name": "d", "Status": "critical", "Output": "disk full"}}""");
+         "Check": {"CheckID": "disk", "Name": "d", "Status": "critical", "Output": "disk full"}}\
+        """);
     try (Agent agent = Agents.start("reader", "--consul " + consul.http())) {
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("bastion"));
       assertThat(get(agent, "/v1/health/state/critical"))

@@ -23,8 +23,8 @@ class MdnsIT {
       host.write("services/web.json", "{\"service\": {\"name\": \"web\", \"port\": 80}}");
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       String command =
-          "exec \"$0\" -XX:TieredStopAtLevel=1 -jar \"$1\" agent --node a --service-dir /run/services"
-              + " --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web"
+          "exec \"$0\" -XX:TieredStopAtLevel=1 -jar \"$1\" agent --node a --service-dir"
+              + " /run/services --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web"
               + " --mdns-browse _ipp._tcp";
       IsolatedHost.Program agent =
           host.start("sh", "-c", command, java, PacelineJar.path().toString());

@@ -72,8 +72,7 @@ class AgentOptionsTest {
   void multicast_dns_is_off_until_a_link_is_named() throws IOException {
     assertThat(Agents.options("").dns.mdns.config()).isEmpty();
     MdnsConfig mdns =
-        Agents.options(
-                "--mdns 192.168.1.5,fd00::5 --mdns-publish a,b --mdns-browse _ipp._tcp")
+        Agents.options("--mdns 192.168.1.5,fd00::5 --mdns-publish a,b --mdns-browse _ipp._tcp")
             .dns
             .mdns
             .config()
