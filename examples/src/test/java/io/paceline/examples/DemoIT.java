@@ -27,7 +27,7 @@ class DemoIT {
       assertThat(halves[0]).contains("$ dig @127.0.0.1").contains(" 8081 ").contains(" 8082 ");
       assertThat(halves[1]).contains("the answer is").contains(" 8081 ").doesNotContain(" 8082 ");
       assertThat(halves[0]).containsPattern("TXT.*srv-port=8082\" \"path=/cart/v2\"");
-      assertThat(halves[1]).containsPattern("TXT\\s+\"path=/cart\"").doesNotContain("/v2");
+      assertThat(halves[1]).containsPattern("TXT.*srv-port=8081.*path=/cart").doesNotContain("/v2");
     }
   }
 

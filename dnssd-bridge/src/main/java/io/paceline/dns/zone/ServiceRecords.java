@@ -149,8 +149,7 @@ public final class ServiceRecords implements NameRecords {
     Map<Record, Integer> records = new LinkedHashMap<>();
     for (Server server : limited ? onePerEndpoint(all) : all) {
       Record txt =
-          ServiceTxt.of(
-              server.srv(), server.entry().instance(), all.size() == 1, settings.txtTagsAndMeta());
+          ServiceTxt.of(server.srv(), server.entry().instance(), settings.txtTagsAndMeta());
       records.putIfAbsent(txt, server.srv().getWeight());
     }
     return weighted(records, List.of());

@@ -14,8 +14,8 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 
 /**
- * The TXT record of one instance at the name of its service. All instances share that name, so if
- * there are several, each record begins with the target and port of its SRV record (ADR 57 and 83):
+ * The TXT record of one instance at the name of its service. All instances share that name, so each
+ * record begins with the target and port of its SRV record (ADR 57):
  *
  * <pre>
  * "srv-target=n1.node.dc1.consul." "srv-port=8080" "path=/cart" "tag.0=v2" "meta.owner=shop"
@@ -31,18 +31,15 @@ final class ServiceTxt {
   private static final String META_PREFIX = "meta.";
 
   private final List<Bytes> strings = new ArrayList<>();
-  private final Set<String> keys = new HashSet<>(Set.of(TARGET, PORT));
+  private final Set<String> keys = new HashSet<>();
   private int bytes;
 
   private ServiceTxt() {}
 
   /** The record that accompanies an SRV record of this instance, with the same name and TTL. */
-  static Record of(
-      SRVRecord srv, ServiceInstance instance, boolean isOnlyInstance, boolean withTagsAndMeta) {
+  static Record of(SRVRecord srv, ServiceInstance instance, boolean withTagsAndMeta) {
     ServiceTxt txt = new ServiceTxt();
-    if (!isOnlyInstance) {
-      txt.addTargetAndPort(srv);
-    }
+    txt.addTargetAndPort(srv);
     txt.addAttributes(instance.attributes());
     if (withTagsAndMeta) {
       txt.addTagsAndMeta(instance);
@@ -60,7 +57,8 @@ final class ServiceTxt {
     for (int at = 0; at < target.length(); at += room) {
       append(string(TARGET, target.substring(at, Math.min(target.length(), at + room))));
     }
-    append(string(PORT, Integer.toString(srv.getPort())));
+    keys.add(TARGET);
+    add(PORT, string(PORT, Integer.toString(srv.getPort())));
   }
 
   private void addAttributes(TxtAttributes attributes) {

@@ -67,30 +67,10 @@ class ServiceTxtTest {
   void instances_are_selected_by_tag_and_health_as_for_srv(String name) {
     catalog
         .instance(web(80).tags("v1"))
-        .instance(web(81).tags("v2").attributes(path("/81")))
+        .instance(web(81).tags("v2"))
         .instance(web(82).tags("v2").checks(List.of(ConsulVectorCatalog.check(CRITICAL))));
 
-    assertThat(txt(server, name)).containsExactly(List.of("path=/81"));
-  }
-
-  @Test
-  void only_instance_has_just_its_attributes_or_an_empty_string() {
-    catalog.instance(web(80).attributes(path("/cart")));
-    assertThat(txt(server, WEB)).containsExactly(List.of("path=/cart"));
-
-    catalog.instance(web(80));
-    assertThat(txt(server, WEB)).containsExactly(List.of(""));
-  }
-
-  @Test
-  void node_whose_name_is_no_host_name_is_not_a_target() {
-    catalog
-        .node("orders@host2:8080", "10.0.0.2", Map.of())
-        .instance(web(80).node("orders@host2:8080"));
-
-    assertThat(answers(server.tcp(WireExchange.query(WEB, Type.SRV)), SRVRecord.class))
-        .map(srv -> srv.getTarget().toString())
-        .containsExactly("0a000002.addr.dc1.consul.");
+    assertThat(txt(server, name)).containsExactly(List.of(TARGET, "srv-port=81"));
   }
 
   @Test
@@ -99,9 +79,10 @@ class ServiceTxtTest {
     var linked = new WireExchange(DnsConfig.builder().build(), world.catalog);
     world.put("dc1", FakeDatacenters.web(PASSING).attributes(path("/near")));
     world.put("dc2", FakeDatacenters.web(PASSING).attributes(path("/far")));
-    List<String> far = List.of("path=/far");
+    List<String> far = List.of("srv-target=n.node.dc2.consul.", "srv-port=80", "path=/far");
 
-    assertThat(txt(linked, WEB)).containsExactly(List.of("path=/near"));
+    assertThat(txt(linked, WEB))
+        .containsExactly(List.of("srv-target=n.node.dc1.consul.", "srv-port=80", "path=/near"));
     assertThat(txt(linked, "web.service.dc2.consul")).containsExactly(far);
     world.remove("dc1", "web");
     assertThat(txt(linked, WEB)).containsExactly(far);
@@ -114,7 +95,7 @@ class ServiceTxtTest {
     assertThat(server.counters.cacheHits.sum()).isOne();
 
     catalog.instance(web(80).attributes(path("/new")));
-    assertThat(txt(server, WEB)).containsExactly(List.of("path=/new"));
+    assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "path=/new"));
   }
 
   @Test
@@ -146,7 +127,8 @@ class ServiceTxtTest {
                         Attribute.of("long", Bytes.utf8(longest))))));
 
     assertThat(txt(server, WEB))
-        .containsExactly(List.of("secure", "raw=\0\"\\\377", "long=" + longest));
+        .containsExactly(
+            List.of(TARGET, "srv-port=80", "secure", "raw=\0\"\\\377", "long=" + longest));
   }
 
   @Test
@@ -154,16 +136,37 @@ class ServiceTxtTest {
     var forged = Map.of("SRV-Target", "n2.node.dc1.consul.", "srv-port", "443", "port", "1");
     catalog.instance(web(80).attributes(TxtAttributes.of(forged)));
 
-    assertThat(txt(server, WEB)).containsExactly(List.of("port=1"));
+    assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "port=1"));
+  }
+
+  @Test
+  void record_of_an_instance_is_the_same_alone_as_beside_others() {
+    List<String> alone = List.of(TARGET, "srv-port=80", "path=/cart");
+    catalog.instance(web(80).attributes(path("/cart")));
+    assertThat(txt(server, WEB)).containsExactly(alone);
+
+    catalog.instance(web(81));
+    assertThat(txt(server, WEB)).hasSize(2).contains(alone);
+  }
+
+  @Test
+  void node_whose_name_is_no_host_name_is_not_a_target() {
+    catalog
+        .node("orders@host2:8080", "10.0.0.2", Map.of())
+        .instance(web(80).node("orders@host2:8080"));
+
+    assertThat(answers(server.tcp(WireExchange.query(WEB, Type.SRV)), SRVRecord.class))
+        .map(srv -> srv.getTarget().toString())
+        .containsExactly("0a000002.addr.dc1.consul.");
   }
 
   @Test
   void target_that_exceeds_one_string_continues_in_the_next() {
     String host = ("x".repeat(61) + ".").repeat(4) + "test.";
-    catalog.instance(web(80).address(host)).instance(web(81));
+    catalog.instance(web(80).address(host));
 
     assertThat(txt(server, WEB))
-        .contains(
+        .containsExactly(
             List.of(
                 "srv-target=" + host.substring(0, 244),
                 "srv-target=" + host.substring(244),
@@ -189,9 +192,17 @@ class ServiceTxtTest {
     catalog.instance(
         web(80).attributes(path("/")).tags("v2", "lb.on=true").meta(Map.of("b", "2", "a", "1")));
 
-    assertThat(txt(server, WEB)).containsExactly(List.of("path=/"));
+    assertThat(txt(server, WEB)).containsExactly(List.of(TARGET, "srv-port=80", "path=/"));
     assertThat(txt(revealing, WEB))
-        .containsExactly(List.of("path=/", "tag.0=v2", "tag.1=lb.on=true", "meta.a=1", "meta.b=2"));
+        .containsExactly(
+            List.of(
+                TARGET,
+                "srv-port=80",
+                "path=/",
+                "tag.0=v2",
+                "tag.1=lb.on=true",
+                "meta.a=1",
+                "meta.b=2"));
     assertThat(txt(revealing, "i80@n1._web._tcp.dnssd.consul")).containsExactly(List.of("path=/"));
   }
 
@@ -202,7 +213,7 @@ class ServiceTxtTest {
     catalog.instance(web(80).tags("é".repeat(125), "v2").meta(meta));
 
     assertThat(txt(revealing, WEB))
-        .containsExactly(List.of("tag.1=v2", "meta.K=1", "meta.a=" + fits));
+        .containsExactly(List.of(TARGET, "srv-port=80", "tag.1=v2", "meta.K=1", "meta.a=" + fits));
   }
 
   @Test
@@ -294,7 +305,7 @@ class ServiceTxtTest {
       updatable.apply("add a._web._tcp SRV 0 0 80 n1.node; add a._web._tcp TXT path=/ srv-port=1");
 
       assertThat(txt(updatable.send(WireExchange.query(WEB, Type.TXT))))
-          .containsExactly(List.of("path=/"));
+          .containsExactly(List.of(TARGET, "srv-port=80", "path=/"));
       assertThat(txt(updatable.send(WireExchange.query("a._web._tcp.dnssd.consul", Type.TXT))))
           .containsExactly(List.of("path=/", "srv-port=1"));
     }

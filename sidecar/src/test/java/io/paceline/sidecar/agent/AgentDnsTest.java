@@ -33,7 +33,8 @@ class AgentDnsTest {
 
   @Test
   void txt_has_the_attributes_without_any_option() throws Exception {
-    assertThat(txtOfAgent("")).containsExactly("path=/cart");
+    assertThat(txtOfAgent(""))
+        .containsExactly("srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart");
   }
 
   @Test
