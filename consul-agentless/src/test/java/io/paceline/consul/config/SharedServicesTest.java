@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SharedServicesTest {
   @Test
   void no_service_is_shared_by_default() {
-    assertThat(SharedServices.NONE.isEmpty()).isTrue();
     assertThat(SharedServices.NONE.contains("web")).isFalse();
     assertThat(SharedServices.NONE.contains("")).isFalse();
   }

@@ -74,8 +74,8 @@ public final class LinkMembers implements AutoCloseable {
             LinkRecord.of(new TXTRecord(instance, DClass.IN, 0, "")), // RFC 6763 section 6.1
             LinkRecord.pointer(Publications.ALL_TYPES, TYPE));
     return List.of(
-        new Publication(host, List.of(LinkRecord.of(ip.record(host, 0))), false),
-        new Publication(instance, records, false));
+        new Publication(host, List.of(LinkRecord.of(ip.record(host, 0)))),
+        new Publication(instance, records));
   }
 
   /** The address that is published. */
