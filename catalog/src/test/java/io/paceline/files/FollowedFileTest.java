@@ -3,6 +3,7 @@ package io.paceline.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -33,6 +34,7 @@ class FollowedFileTest {
   }
 
   @Test
+  @Promise("T5")
   void change_is_seen_after_a_second_and_the_file_is_not_read_more_often() throws IOException {
     FollowedFile<Integer> file = follow();
     content = "2";
@@ -58,6 +60,7 @@ class FollowedFileTest {
   }
 
   @Test
+  @Promise("T5")
   void invalid_content_keeps_the_last_value_and_every_reload_reports_it() throws IOException {
     FollowedFile<Integer> file = follow();
     content = "";

@@ -2,6 +2,7 @@ package io.paceline.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,14 @@ import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
   @Test
+  @Promise("L8")
   void the_shares_leave_a_sixth_of_the_heap_free() {
     assertThat(Arrays.stream(HeapShare.values()).mapToInt(HeapShare::percent).sum())
         .isLessThanOrEqualTo(83);
   }
 
   @Test
+  @Promise("L8")
   void the_documentation_lists_every_share() throws IOException {
     String page = Files.readString(Path.of("../docs/reference/limits.md"));
     for (HeapShare share : HeapShare.values()) {
@@ -24,6 +27,7 @@ class HeapShareTest {
   }
 
   @Test
+  @Promise({"L5", "L8"})
   void one_sender_gets_half_of_a_budget_and_many_get_nearly_all() {
     FairBudget<Integer> budget = new FairBudget<>(1_000);
     assertThat(budget.take(0, 501)).isFalse();

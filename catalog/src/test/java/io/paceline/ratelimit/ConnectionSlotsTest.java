@@ -2,6 +2,7 @@ package io.paceline.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
+  @Promise({"L7", "L8"})
   void address_gets_as_many_slots_as_it_leaves_free() throws UnknownHostException {
     assertThat(takeAll("10.0.0.1")).isEqualTo(500);
     assertThat(takeAll("10.0.0.2")).isEqualTo(250);
@@ -58,6 +60,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
+  @Promise("L7")
   void network_of_an_ipv6_host_counts_as_one_address() throws UnknownHostException {
     assertThat(takeAll("2001:db8::1")).isEqualTo(500);
     assertThat(takeAll("2001:db8::2:1")).isZero();
@@ -77,6 +80,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
+  @Promise({"L7", "L8"})
   void full_server_replaces_an_idle_connection_of_any_address_and_frees_its_slot_once()
       throws UnknownHostException {
     slots = ConnectionSlots.withLimitPerAddress(2, 2);

@@ -2,6 +2,7 @@ package io.paceline.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ class DisplayTextTest {
   }
 
   @Test
+  @Promise("H2")
   void control_format_and_separating_characters_are_replaced() {
     assertThat(DisplayText.line("a\u001b[2J\u0007b\r\nc\td\u007f\u009b"))
         .isEqualTo("a?[2J?b??c?d??");
@@ -29,12 +31,14 @@ class DisplayTextTest {
   }
 
   @Test
+  @Promise("H2")
   void json_keeps_its_meaning() {
     assertThat(DisplayText.json("{\n\"a\": \"\u202e\u007f\udb40\udc41\"}"))
         .isEqualTo("{\n\"a\": \"\\u202e\\u007f\\udb40\\udc41\"}");
   }
 
   @Test
+  @Promise("T7")
   void excerpt_is_bounded() {
     assertThat(DisplayText.excerpt("a\n" + "x".repeat(1_000))).startsWith("a?xx").hasSize(203);
     assertThat(DisplayText.excerpt("x".repeat(200))).hasSize(200);

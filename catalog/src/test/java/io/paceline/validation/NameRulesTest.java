@@ -6,6 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,7 @@ class NameRulesTest {
       List.of("shop", "SHOP", "ſhop", "sho", "billing", "bıllıng", "é", "É", "[", "{", "_");
 
   @Test
+  @Promise("G8")
   void only_the_case_of_ascii_letters_is_ignored() {
     assertThat(NAMES.stream().map(Names::lowerCase).distinct()).hasSize(NAMES.size() - 1);
     assertThat(Names.matches("SH*", "shop")).isTrue();
@@ -22,6 +24,7 @@ class NameRulesTest {
   }
 
   @Test
+  @Promise("G8")
   void equality_order_hash_and_patterns_agree() {
     for (String one : NAMES) {
       assertThat(Names.hash(one)).isEqualTo(Names.lowerCase(one).hashCode());
@@ -35,12 +38,14 @@ class NameRulesTest {
   }
 
   @Test
+  @Promise("G8")
   void a_valid_name_survives_the_wire() {
     assertThat(List.of("", "a\n", "a" + (char) 0xd800, "é".repeat(128))).noneMatch(Names::isValid);
     assertThat(List.of("a b", "😀", "a".repeat(255))).allMatch(Names::isValidMember);
   }
 
   @Test
+  @Promise("G8")
   void a_look_alike_name_is_another_service_of_a_snapshot() {
     SnapshotBuilder builder = new SnapshotBuilder();
     NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "dc1").build();

@@ -25,6 +25,7 @@ import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.time.Duration;
@@ -122,6 +123,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C1")
   void service_of_consul_has_no_instance_from_gossip_unless_it_is_shared() {
     server.put("db", 80);
     server.put("web", 80);
@@ -132,6 +134,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C1")
   void service_whose_last_instance_left_consul_is_not_taken_over() {
     server.put("db", 80);
     merge(Set.of());
@@ -144,6 +147,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C2")
   void nothing_but_shared_services_is_taken_from_gossip_before_consul_was_ever_read() {
     server.fault(Fault.FAILING);
     server.put("db", 80);
@@ -160,6 +164,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C2")
   void names_of_an_earlier_run_tell_what_is_consuls_while_it_is_away() {
     server.fault(Fault.FAILING);
     merge(Set.of("consul", "db"));
@@ -168,6 +173,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C2")
   void list_that_acls_have_shortened_does_not_free_a_name() {
     server.put("db", 80);
     server.deny("db");
@@ -178,6 +184,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C1")
   void service_of_consul_does_not_fail_over_unless_it_is_shared() {
     server.put("db", 80);
     server.put("shared", 80);
@@ -200,6 +207,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C1")
   void name_that_may_be_consuls_neither_fails_over_nor_is_denied() {
     server.put("hidden", 80);
     server.deny("hidden");
@@ -340,6 +348,7 @@ final class MergedCatalogTest {
   }
 
   @Test
+  @Promise("C2")
   void name_that_a_lookup_finds_in_consul_is_stored_before_the_next_list() {
     server.put("db", 80);
     merge(Set.of());

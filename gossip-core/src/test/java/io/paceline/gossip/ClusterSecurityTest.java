@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ final class ClusterSecurityTest {
 
   @ParameterizedTest
   @CsvSource({"blue, green, false", "blue, green, true", "blue, '', false", "'', green, true"})
+  @Promise("G6")
   void clusters_of_different_names_never_merge(String mine, String other, boolean encrypted)
       throws Exception {
     UnaryOperator<GossipConfig.Builder> keyed = c -> encrypted ? c.key(KEY) : c;
@@ -102,6 +104,7 @@ final class ClusterSecurityTest {
 
   @Test
   @Interop
+  @Promise("G6")
   void a_gossiped_member_at_a_disallowed_address_is_ignored() throws Exception {
     GossipNode strict =
         start("strict", "127.0.0.1", c -> c.allow(List.of(Cidr.parse("127.0.0.0/30"))));
@@ -115,6 +118,7 @@ final class ClusterSecurityTest {
   }
 
   @Test
+  @Promise("G6")
   void a_node_outside_its_own_allow_list_does_not_start() {
     org.assertj.core.api.Assertions.assertThatThrownBy(
             () -> start("a", c -> c.allow(List.of(Cidr.parse("10.0.0.0/8")))))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.host.Cidr;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -49,6 +50,7 @@ final class GossipConfigTest {
   }
 
   @Test
+  @Promise("G5")
   void a_key_without_verification_counts_as_unencrypted() {
     GossipConfig.Builder keyed = GossipConfig.lan("a").bind("0.0.0.0", 7946).key(new byte[16]);
 

@@ -9,6 +9,7 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,6 +37,7 @@ class NameLossTest {
   }
 
   @Test
+  @Promise("G9")
   void a_node_that_lost_its_name_notifies_listeners_and_rejects_registrations() throws IOException {
     int[] ports = IntStream.generate(Ports::free).limit(2).sorted().toArray();
     try (GossipNode first = GossipNode.start(twin(ports[0]).build())) {

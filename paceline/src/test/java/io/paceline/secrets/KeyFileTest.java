@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ class KeyFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"rw-r--r--", "rw----r--", "rw--w----", "rwx-----x"})
   @Interop
+  @Promise("H3")
   void file_that_is_open_to_others_is_rejected_with_the_remedy(String permissions)
       throws IOException {
     Path file = file("[\"" + KEY_32 + "\"]");
@@ -40,6 +42,7 @@ class KeyFileTest {
   /** The layout is the kubelet's, and 0644 is its default mode. */
   @Test
   @Interop
+  @Promise("H3")
   void secret_that_kubernetes_has_mounted_is_accepted_as_it_is() throws IOException {
     Path content = Files.createDirectory(directory.resolve("..2026")).resolve("keyring.json");
     Files.writeString(content, KEY_32);

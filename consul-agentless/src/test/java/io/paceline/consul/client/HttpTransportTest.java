@@ -11,6 +11,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -120,6 +121,7 @@ final class HttpTransportTest {
   }
 
   @Test
+  @Promise("C4")
   void token_is_in_no_log_even_if_httpclient_may_write_headers_there() throws ConsulException {
     assertThat(LoggerFactory.getLogger("org.apache.hc.client5.http.headers").isDebugEnabled())
         .isTrue();

@@ -3,6 +3,7 @@ package io.paceline.consul.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SharedServicesTest {
   @Test
+  @Promise("C1")
   void no_service_is_shared_by_default() {
     assertThat(SharedServices.NONE.contains("web")).isFalse();
     assertThat(SharedServices.NONE.contains("")).isFalse();
@@ -23,6 +25,7 @@ final class SharedServicesTest {
   }
 
   @Test
+  @Promise("C1")
   void servers_own_service_is_shared_by_no_pattern() {
     SharedServices all = SharedServices.of(List.of("*"));
     assertThat(all.contains("anything")).isTrue();

@@ -7,6 +7,7 @@ import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,7 @@ final class AclAuthorizerTest {
   }
 
   @Test
+  @Promise("C3")
   void decision_holds_for_30_s_and_only_for_its_token() {
     respond(200, "[{\"Allow\":true}]");
     assertThat(allows("a")).isTrue();
@@ -46,6 +48,7 @@ final class AclAuthorizerTest {
   }
 
   @Test
+  @Promise("C3")
   void outage_extends_earlier_decisions_and_makes_no_new_ones() {
     respond(200, "[{\"Allow\":true}]");
     assertThat(allows("a")).isTrue();

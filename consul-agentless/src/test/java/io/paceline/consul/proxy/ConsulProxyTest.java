@@ -10,6 +10,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ final class ConsulProxyTest {
   }
 
   @Test
+  @Promise("C3")
   void sends_neither_its_own_token_nor_a_token_in_the_url() {
     send(key("GET").parameter("token", "secret").parameter("keys", "")).join();
     assertThat(first.received().get(0).path()).isEqualTo("/v1/kv/a%20b%2Bc/?keys=");

@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class ConsulNamesTest {
   }
 
   @Test
+  @Promise("C2")
   void list_of_an_earlier_run_stands_in_until_consul_answers() {
     ConsulNames first = new ConsulNames(store);
     first.add("db");

@@ -8,6 +8,7 @@ import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +28,7 @@ final class TokenlessAclInteropTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allow", "deny"})
+  @Promise("C2")
   void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
         ServerGroup servers = ServerGroup.of(ConsulConfig.of(consul.http()))) {

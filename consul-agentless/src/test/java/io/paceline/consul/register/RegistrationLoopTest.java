@@ -16,6 +16,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -271,6 +272,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
+  @Promise("C4")
   void own_token_writes_and_removes_only_its_service_and_the_hosts_token_is_the_fallback() {
     List<String> sent = new ArrayList<>();
     consul.refusal =

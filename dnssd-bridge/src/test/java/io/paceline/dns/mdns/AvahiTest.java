@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.IsolatedHost.Program;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.SystemdResolved;
 import java.io.IOException;
@@ -222,6 +223,7 @@ class AvahiTest {
 
   @Test
   @Order(9)
+  @Promise("D3")
   void the_query_that_ends_jmdns_and_floods_leave_publishing_alive_and_memory_bounded()
       throws IOException {
     long seed = Long.getLong("paceline.seed", System.nanoTime());

@@ -7,6 +7,7 @@ import static io.paceline.dns.mdns.VirtualLink.source;
 import static io.paceline.dns.mdns.VirtualLink.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -218,6 +219,7 @@ class BrowserTest implements MdnsOutbox {
   }
 
   @Test
+  @Promise("D3")
   void only_responses_from_the_link_count_and_unicast_only_after_a_query() throws IOException {
     Message response = response(POINTER, SERVICE, TEXT, ADDRESS);
     PacketSource direct = new PacketSource(DEVICE.address(), DEVICE.local(), true);

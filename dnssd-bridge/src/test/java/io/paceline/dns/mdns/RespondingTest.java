@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.VirtualLink.Host;
 import io.paceline.dns.mdns.VirtualLink.Sent;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -214,6 +215,7 @@ class RespondingTest {
   }
 
   @Test
+  @Promise("D3")
   void no_unicast_leaves_the_subnet() {
     link.receive(new PacketSource(CLIENT.address(), null, true), query("h.local. A"));
     link.receive(new PacketSource(LEGACY.address(), null, false), query("h.local. A"));

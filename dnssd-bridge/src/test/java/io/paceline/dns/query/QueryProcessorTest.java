@@ -17,6 +17,7 @@ import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.query.QueryOutcome.Signed;
 import io.paceline.dns.resolve.HostQuery;
 import io.paceline.dns.wire.DnsQuery;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ class QueryProcessorTest {
   }
 
   @Test
+  @Promise("D2")
   void update_is_deferred_if_there_are_keys() {
     var keys = List.of(UpdateKey.of("web", new byte[32], List.of("web")));
     config.updates(UpdateConfig.builder().keys(keys).build());

@@ -22,6 +22,7 @@ import io.paceline.dns.zone.DnsQuestion;
 import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
 import io.paceline.dns.zone.ServiceLoads;
+import io.paceline.testing.Promise;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -217,6 +218,7 @@ class ResponseCacheTest {
   }
 
   @Test
+  @Promise("L8")
   void memory_is_bounded_and_queried_entries_stay_cached() throws Exception {
     var cache = new ResponseCache(100_000);
     catalog.instance(at("hot", 1));

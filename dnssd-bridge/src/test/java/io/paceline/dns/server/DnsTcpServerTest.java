@@ -17,6 +17,7 @@ import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -113,6 +114,7 @@ class DnsTcpServerTest {
   }
 
   @EachTransport
+  @Promise("L8")
   void connection_beyond_the_limit_of_an_address_replaces_an_idle_one(NettyTransport transport)
       throws IOException {
     var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(1).build();
@@ -156,6 +158,7 @@ class DnsTcpServerTest {
   }
 
   @EachTransport
+  @Promise("L8")
   void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
       NettyTransport transport) throws IOException {
     int queries = 20_000;

@@ -14,6 +14,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -47,6 +48,7 @@ class UpdateSignatureTest {
   }
 
   @Test
+  @Promise("D2")
   void unsigned_update_is_refused() throws IOException {
     assertThat(server.send(message(ADD).toWire()).getRcode()).isEqualTo(Rcode.REFUSED);
     assertThat(server.registrations()).isEmpty();

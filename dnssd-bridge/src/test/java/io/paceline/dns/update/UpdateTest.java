@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.wire.DnsQuery;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ class UpdateTest {
   }
 
   @Test
+  @Promise("D2")
   void records_become_a_registration_that_the_next_query_sees() throws IOException {
     assertThat(server.query("_web._tcp", Type.PTR)).containsExactly("a._web._tcp.dnssd.consul.");
     assertThat(server.query("a._web._tcp", Type.SRV)).containsExactly("10 0 80 host.dnssd.consul.");
@@ -188,6 +190,7 @@ class UpdateTest {
           REFUSED, delete @
           NOTZONE, add example.com. A 10.0.0.1
           """)
+  @Promise("D2")
   void one_unacceptable_record_rejects_the_whole_message(String rcode, String command)
       throws IOException {
     List<ServiceInstance> before = server.registrations();
@@ -227,6 +230,7 @@ class UpdateTest {
   }
 
   @Test
+  @Promise("D2")
   void key_cannot_redirect_another_service_through_a_shared_target() throws IOException {
     server.send(message("add d._db._tcp SRV 0 0 1 host; add host A 10.6.6.6"), UpdatableServer.DB);
 
@@ -297,6 +301,7 @@ class UpdateTest {
   }
 
   @Test
+  @Promise("D2")
   void instances_of_other_owners_count_for_prerequisites_and_cannot_be_changed()
       throws IOException {
     server.node.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
@@ -322,6 +327,7 @@ class UpdateTest {
   }
 
   @Test
+  @Promise("D2")
   void stalled_registry_delays_no_query_and_one_of_the_waiting_claims_wins() throws IOException {
     var stall = new CompletableFuture<Boolean>();
     server.node.catalog().change(draft -> stall.join());

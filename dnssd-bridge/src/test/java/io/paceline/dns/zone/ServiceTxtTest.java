@@ -16,6 +16,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.update.UpdatableServer;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -188,6 +189,7 @@ class ServiceTxtTest {
   }
 
   @Test
+  @Promise("D1")
   void tags_and_meta_need_the_option_and_stay_out_of_browsing_domains() {
     catalog.instance(
         web(80).attributes(path("/")).tags("v2", "lb.on=true").meta(Map.of("b", "2", "a", "1")));

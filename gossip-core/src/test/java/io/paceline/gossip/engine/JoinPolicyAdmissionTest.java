@@ -12,6 +12,7 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ final class JoinPolicyAdmissionTest {
   }
 
   @Test
+  @Promise("G6")
   void an_exception_in_a_hook_counts_as_a_rejection() throws Exception {
     JoinPolicyAdmission rules =
         admissionBy(

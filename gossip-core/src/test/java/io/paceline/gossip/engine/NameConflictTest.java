@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.EngineNet.Node;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,7 @@ class NameConflictTest {
   }
 
   @Test
+  @Promise("G9")
   void the_process_that_the_other_members_know_keeps_the_name() {
     Node a = net.start("a");
     Node b = net.start("b", "a");

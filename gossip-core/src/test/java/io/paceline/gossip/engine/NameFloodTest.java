@@ -7,6 +7,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ final class NameFloodTest {
   private int names;
 
   @Test
+  @Promise("G7")
   void a_flood_of_names_does_not_slow_the_detection_of_a_real_failure() {
     double calm = detectionSeconds(false);
     double flooded = detectionSeconds(true);

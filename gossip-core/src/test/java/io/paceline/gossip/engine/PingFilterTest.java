@@ -7,6 +7,7 @@ import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ class PingFilterTest {
   private final PeerAddress b = net.start("b").address;
 
   @Test
+  @Promise("L3")
   void sixteen_pings_of_a_packet_are_acked_and_its_other_messages_are_handled() {
     Message[] parts = new Message[21];
     Arrays.setAll(parts, i -> new Ping(i, "", "", null));

@@ -7,6 +7,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +41,7 @@ final class WireTransitionTest {
   // ---- from plain to encrypted ----
 
   @Test
+  @Promise("G5")
   void a_plain_cluster_becomes_an_encrypted_one_in_three_steps_without_a_suspicion() {
     for (String name : NAMES) {
       start(name, WireOptions.plain());
@@ -78,6 +80,7 @@ final class WireTransitionTest {
   // ---- from one key to another ----
 
   @Test
+  @Promise("G2")
   void a_key_is_replaced_by_another_in_three_steps_without_a_suspicion() {
     Map<String, Keyring> rings = startWithOldKey();
     for (Keyring ring : rings.values()) {
@@ -100,6 +103,7 @@ final class WireTransitionTest {
   }
 
   @Test
+  @Promise("G2")
   void members_reject_a_primary_key_that_they_have_not_installed() {
     Map<String, Keyring> rings = startWithOldKey();
     Keyring first = rings.values().iterator().next();

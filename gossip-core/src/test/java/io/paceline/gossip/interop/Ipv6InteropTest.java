@@ -10,6 +10,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -106,6 +107,7 @@ final class Ipv6InteropTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
+  @Promise("G8")
   void members_of_both_families_are_one_cluster(RealProgram serf) throws Exception {
     String key = "-encrypt=" + Base64.getEncoder().encodeToString(KEY);
     SerfAgent v4 = agent(serf, "serf4", "[::]", key, "-advertise=127.0.0.1:PORT");

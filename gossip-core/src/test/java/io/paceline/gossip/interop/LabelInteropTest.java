@@ -10,6 +10,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,6 +78,7 @@ final class LabelInteropTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Promise("G6")
   void members_with_one_label_form_a_cluster_in_either_join_direction(boolean encrypted)
       throws Exception {
     MemberlistPeer joined = peer("joined", net.nextIp(), "blue", encrypted);
@@ -155,6 +157,7 @@ final class LabelInteropTest {
 
   /** What memberlist does unless it is told otherwise. */
   @Test
+  @Promise("G6")
   void a_peer_without_a_delegate_protocol_is_rejected_with_a_reason() throws Exception {
     GossipNode node = node(net.nextIp(), "blue", false);
     MemberlistPeer peer =

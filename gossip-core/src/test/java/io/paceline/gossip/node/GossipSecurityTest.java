@@ -2,12 +2,14 @@ package io.paceline.gossip.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class GossipSecurityTest {
   @Test
+  @Promise("G5")
   void the_plaintext_warning_names_each_risk() {
     assertThat(risk(false, true, true).orElseThrow()).contains("NOT ENCRYPTED", "join");
     assertThat(risk(true, false, true).orElseThrow())

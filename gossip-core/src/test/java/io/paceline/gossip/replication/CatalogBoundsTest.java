@@ -7,6 +7,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -176,6 +177,7 @@ class CatalogBoundsTest {
   }
 
   @Test
+  @Promise("L8")
   void only_the_services_of_a_rejected_log_are_stale_while_its_owner_is_up() {
     cluster.startMany(1);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
@@ -279,6 +281,7 @@ class CatalogBoundsTest {
   }
 
   @Test
+  @Promise("L8")
   void small_records_are_charged_by_their_decoded_size_and_leave_room_for_other_owners() {
     cluster.startMany(2);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, 16 << 20, 1_000_000));
@@ -303,6 +306,7 @@ class CatalogBoundsTest {
   }
 
   @Test
+  @Promise("L8")
   void a_node_whose_memory_is_full_rejects_services_but_publishes_a_failed_check() {
     Node full = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20, 10_000));
     full.register(checked("web", HealthStatus.PASSING, ""));
@@ -320,6 +324,7 @@ class CatalogBoundsTest {
   }
 
   @Test
+  @Promise("L8")
   void the_catalog_is_stale_while_members_are_rejected() {
     cluster.startMany(1);
     CatalogProtocol catalog = node("n1").catalog;

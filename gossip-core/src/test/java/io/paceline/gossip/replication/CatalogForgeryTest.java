@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -51,6 +52,7 @@ class CatalogForgeryTest {
   }
 
   @Test
+  @Promise("G10")
   void a_record_beyond_a_gap_is_refuted() {
     forge(
         new LogBlock(
@@ -93,6 +95,7 @@ class CatalogForgeryTest {
   }
 
   @Test
+  @Promise("G10")
   void a_copy_that_is_led_to_a_far_epoch_in_steps_is_reset_by_the_owner() {
     for (int step = 1; step <= 5; step++) {
       forge(

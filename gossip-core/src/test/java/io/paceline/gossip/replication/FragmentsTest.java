@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,7 @@ class FragmentsTest {
   }
 
   @Test
+  @Promise({"L5", "L8"})
   void a_transfer_beyond_the_limit_is_not_acked_until_the_stalled_ones_are_forgotten() {
     startWithoutTcp(2);
     assertThat(ackedOf(CatalogLimits.TRANSFERS + 10, 1_000)).isEqualTo(CatalogLimits.TRANSFERS);

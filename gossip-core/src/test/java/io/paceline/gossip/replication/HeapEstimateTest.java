@@ -9,6 +9,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.testing.Promise;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ class HeapEstimateTest {
 
   @ParameterizedTest
   @MethodSource("shapes")
+  @Promise("L8")
   void the_estimate_is_close_to_the_measured_size(ServiceInstance.Builder shape) {
     SnapshotBuilder catalog = new SnapshotBuilder();
     OwnerLog log = new OwnerLog(NODE.name(), new LogId(1, 1));

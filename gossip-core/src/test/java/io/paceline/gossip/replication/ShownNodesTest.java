@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ class ShownNodesTest {
   private final ShownNodes nodes = new ShownNodes(builder, Set.of("web", "Web")::contains);
 
   @Test
+  @Promise("G8")
   void an_external_node_in_another_case_neither_replaces_nor_removes_a_member() {
     put("web");
     put("WEB");
@@ -24,6 +26,7 @@ class ShownNodesTest {
   }
 
   @Test
+  @Promise("G8")
   void a_member_is_shown_when_its_namesake_in_another_case_leaves() {
     put("Web");
     put("web");

@@ -11,6 +11,7 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -210,6 +211,7 @@ class KeyQueriesTest {
   }
 
   @Test
+  @Promise("G11")
   void a_change_from_before_the_join_is_rejected_as_a_replay() {
     a.merge(queryClock(7), true);
     a.merge(queryClock(8), false); // it has overtaken the query of time 7
@@ -221,6 +223,7 @@ class KeyQueriesTest {
   }
 
   @Test
+  @Promise({"G1", "G11"})
   void a_change_that_is_older_than_the_last_one_is_rejected_also_after_a_restart() {
     assertThat(install(a, 7)).isEqualTo(DONE);
     assertThat(install(a, 6).result()).isFalse();

@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,7 @@ class LamportClockTest {
   }
 
   @Test
+  @Promise("G10")
   void a_clock_that_was_pushed_to_the_limit_can_go_on_counting() {
     assertThat(clock.witness(0, LIMIT + 1)).isFalse();
     assertThat(clock.witness(0, LIMIT)).isTrue();
@@ -52,6 +54,7 @@ class LamportClockTest {
   }
 
   @Test
+  @Promise("G10")
   void a_member_that_starts_later_has_the_same_limit() {
     LamportLimit later = new LamportLimit();
     later.start(-77, Instant.ofEpochSecond(5));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -133,6 +134,7 @@ class VivaldiTest {
   }
 
   @Test
+  @Promise("G10")
   void a_coordinate_that_no_round_trip_explains_is_ignored() {
     for (int i = 0; i < 3; i++) {
       vivaldi.update("b", PEER, millis(100));

@@ -17,6 +17,7 @@ import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -157,6 +158,7 @@ final class DataDirectoryTest {
 
   @Test
   @Interop
+  @Promise({"G4", "C4", "H3"})
   void stored_files_are_readable_by_their_owner_only() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeKeyring(Keyring.of(List.of(Bytes.wrap(new byte[16]))), "");

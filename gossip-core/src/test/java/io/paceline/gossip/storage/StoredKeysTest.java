@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyFingerprint;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,6 +52,7 @@ final class StoredKeysTest {
   }
 
   @Test
+  @Promise("G4")
   void a_rotation_outlives_a_restart_with_the_same_configuration() throws IOException {
     run(List.of(OLD), NEW);
     assertThat(run(List.of(OLD))).containsExactly(NEW);
@@ -67,6 +69,7 @@ final class StoredKeysTest {
   }
 
   @Test
+  @Promise("G4")
   void a_changed_configuration_replaces_the_stored_keyring() throws IOException {
     run(List.of(OLD));
     assertThat(run(List.of(NEW), OTHER)).containsExactly(NEW);
@@ -85,6 +88,7 @@ final class StoredKeysTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
+  @Promise("G4")
   void a_damaged_keyring_does_not_bring_back_a_removed_key(int length) throws IOException {
     run(List.of(OLD), NEW);
     Path keyring = path.resolve("keyring");
@@ -98,6 +102,7 @@ final class StoredKeysTest {
   }
 
   @Test
+  @Promise("G4")
   void a_damaged_hash_does_not_hide_a_new_key_file() throws IOException {
     run(List.of(OLD));
     Files.write(path.resolve("key-file-hash"), new byte[0]);
@@ -108,6 +113,7 @@ final class StoredKeysTest {
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
+  @Promise("G4")
   void a_keyring_or_directory_that_is_open_to_all_users_is_rejected() throws IOException {
     run(List.of(OLD), NEW);
 
@@ -120,6 +126,7 @@ final class StoredKeysTest {
 
   @Test
   @Interop // only root can give a file away
+  @Promise("G4")
   void a_keyring_of_another_user_is_rejected() throws IOException {
     run(List.of(OLD), NEW);
     Files.setAttribute(path.resolve("keyring"), "unix:uid", 12_345);
@@ -141,6 +148,7 @@ final class StoredKeysTest {
   }
 
   @Test
+  @Promise("G3")
   void a_fingerprint_is_that_of_the_keys_text() {
     // printf %s "$(printf 'o%.0s' {1..32} | base64)" | sha256sum | cut -c1-12
     assertThat(KeyFingerprint.of(OLD)).isEqualTo("d363cb5937af");

@@ -13,6 +13,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** When a member may return at another address (wire reference, section 6.7). */
@@ -88,6 +89,7 @@ class AddressChallengesTest {
   }
 
   @Test
+  @Promise("G9")
   void a_forged_leave_does_not_move_a_member_that_still_answers() {
     a.knows("b");
     a.receive(C, new Dead(5, "b", "b"));
@@ -110,6 +112,7 @@ class AddressChallengesTest {
   }
 
   @Test
+  @Promise("G9")
   void a_lost_datagram_does_not_move_a_member_that_answers_over_tcp() {
     a.knows("b");
     a.receive(C, new Dead(5, "b", "b"));

@@ -16,6 +16,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,7 @@ class AdmissionPolicyTest {
   private final TestEngine a = new TestEngine();
 
   @Test
+  @Promise("G6")
   void a_rejected_member_is_neither_added_nor_rebroadcast() {
     a.knows("c");
     a.admission.admits = false;
@@ -68,6 +70,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
+  @Promise("G6")
   void a_rejected_join_receives_an_error_and_no_state_and_changes_nothing() {
     a.admission.admitsMerge = false;
     a.swim.onStream(a.nowNanos, INCOMING, join());

@@ -12,6 +12,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.RecordingOutbox.Opened;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +73,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("G12")
   void one_broken_watch_is_reported_but_hides_nothing_before_a_second_report() {
     breakWatch();
     end(lastToB(false), CloseReason.CONNECT_FAILED);
@@ -122,6 +124,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("G12")
   void reports_have_no_effect_and_are_not_forwarded_before_the_local_check_fails() {
     report(1, "c", "d");
     a.pass(49);
@@ -251,6 +254,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("G12")
   void reports_about_an_earlier_incarnation_do_not_count() {
     report(1, "c");
     a.receive(B, TestEngine.alive(2, "b"));
@@ -267,6 +271,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("L3")
   void a_flood_of_reports_starts_a_limited_number_of_checks() {
     for (int i = 0; i < 1_000; i++) {
       report(1, "c");
@@ -298,6 +303,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("L3")
   void beyond_the_budget_the_oldest_watch_of_a_stranger_is_closed() {
     a.swim.onStream(0, new StreamId(false, 0), new Ping(1, "a", "b", B, A, true));
     IntStream.rangeClosed(1, SwimLimits.WATCHES_MAX)

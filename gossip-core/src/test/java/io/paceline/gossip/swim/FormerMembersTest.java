@@ -12,6 +12,7 @@ import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimConfig.Admission;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,7 @@ class FormerMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void former_members_are_evicted_when_the_table_is_full() {
     SwimConfig lan = SwimConfig.lan();
     TestEngine full = new TestEngine(lan.withAdmission(new Admission(3)), 1).knows("b", "c");

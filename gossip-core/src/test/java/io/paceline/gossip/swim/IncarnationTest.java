@@ -14,6 +14,7 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** Precedence by incarnation, up to the maximum. */
@@ -39,6 +40,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise("G9")
   void the_last_incarnation_is_rejected_because_it_cannot_be_refuted() {
     a.knows("b");
     a.receive(B, new Suspect(0xffff_ffffL, "a", "b"));
@@ -50,6 +52,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise("G9")
   void a_go_member_can_refute_the_highest_accepted_suspicion() {
     TestEngine peer = new TestEngine();
     peer.knows("b");
@@ -61,6 +64,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise({"G9", "G10"})
   void a_member_that_is_pushed_to_the_last_incarnation_starts_again_from_one() {
     a.knows("b");
     a.receive(B, new Dead(0xffff_fffcL, "a", "b"));
@@ -74,6 +78,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise("G9")
   void only_the_member_itself_takes_its_incarnation_back_to_the_lower_half() {
     a.knows("b", "c");
     a.receive(B, withMeta(0xffff_fffeL, "forged"));
@@ -99,6 +104,7 @@ class IncarnationTest {
 
   /** The fixture's {@code receive} would ack the ping. */
   @Test
+  @Promise({"G7", "G11"})
   void a_recorded_alive_message_does_not_bring_back_a_member_that_left() {
     a.knows("b", "c");
     a.receive(B, new Dead(1, "b", "b"));
@@ -187,6 +193,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise("G9")
   void a_stale_alive_does_not_resurrect_a_dead_member() {
     a.knows("b");
     a.learnsOfDeath(6, "b");

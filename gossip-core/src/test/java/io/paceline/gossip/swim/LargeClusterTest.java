@@ -12,6 +12,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,6 +64,7 @@ class LargeClusterTest {
   }
 
   @Test
+  @Promise("G7")
   void a_joiner_is_pinged_unless_a_verifying_member_forwards_it() {
     join(200);
     engine.withoutKey().delegate.verifying.addAll(List.of("m1", "m3"));
@@ -98,6 +100,7 @@ class LargeClusterTest {
   }
 
   @Test
+  @Promise("L2")
   void a_forged_sender_adds_at_most_sixteen_members_per_second() {
     join(200);
     engine.withoutKey().delegate.verifying.add("m1");
@@ -108,6 +111,7 @@ class LargeClusterTest {
   }
 
   @Test
+  @Promise("L3")
   void behind_a_firewall_only_a_sample_of_the_idle_paths_is_checked_again() {
     join(1_000);
     engine.passAcking(900_000, true, false);

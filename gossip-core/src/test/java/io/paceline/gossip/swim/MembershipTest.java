@@ -18,6 +18,7 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** What alive, suspect and dead messages do (wire reference, section 6.4). */
@@ -91,6 +92,7 @@ class MembershipTest {
   }
 
   @Test
+  @Promise("G9")
   void suspected_member_refutes_by_raising_its_incarnation() {
     a.knows("b");
     a.receive(B, new Suspect(1, "a", "b"));

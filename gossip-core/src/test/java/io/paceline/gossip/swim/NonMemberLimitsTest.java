@@ -16,6 +16,7 @@ import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -45,6 +46,7 @@ class NonMemberLimitsTest {
   // ---- acks ----
 
   @Test
+  @Promise("L3")
   void a_non_member_gets_a_bare_ack_without_payload_or_broadcasts() {
     a.knows("b");
     queueBroadcast();
@@ -53,6 +55,7 @@ class NonMemberLimitsTest {
   }
 
   @Test
+  @Promise("L3")
   void packets_cannot_be_reflected_to_a_third_party() {
     a.receive(NON_MEMBER, new Ping(7, "a", "s", VICTIM));
     assertThat(packetsTo(VICTIM)).isEmpty();
@@ -71,6 +74,7 @@ class NonMemberLimitsTest {
   // ---- indirect pings ----
 
   @Test
+  @Promise("L3")
   void sixteen_indirect_pings_per_second_are_carried_out_for_non_members() {
     a.knows("b");
     queueBroadcast();
@@ -87,6 +91,7 @@ class NonMemberLimitsTest {
   }
 
   @Test
+  @Promise("L3")
   void indirect_pings_of_members_to_non_members_come_out_of_the_same_budget() {
     a.knows("b");
     IntStream.range(0, 17)
@@ -95,6 +100,7 @@ class NonMemberLimitsTest {
   }
 
   @Test
+  @Promise("L3")
   void indirect_pings_among_members_are_bounded_by_how_many_run() {
     a.knows("b", "c");
     IntStream.range(0, SwimLimits.INDIRECT_PINGS_MAX + 1)
@@ -130,6 +136,7 @@ class NonMemberLimitsTest {
   // ---- the table ----
 
   @Test
+  @Promise("L2")
   void the_table_takes_as_many_members_as_configured_and_not_one_more() {
     SwimConfig small = SwimConfig.lan().withAdmission(new SwimConfig.Admission(3));
     TestEngine full = new TestEngine(small, 1);
@@ -145,6 +152,7 @@ class NonMemberLimitsTest {
   }
 
   @Test
+  @Promise("L2")
   void twenty_thousand_members_are_the_default() {
     for (int i = 1; i < 20_001; i++) {
       a.receive(B, new Alive(1, "n" + i, B, Bytes.EMPTY, Versions.SERF));

@@ -11,6 +11,7 @@ import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** How a node responds to its peers' pings and indirect pings, with LAN timing. */
@@ -33,6 +34,7 @@ class ProbeResponseTest {
   }
 
   @Test
+  @Promise("G11")
   void with_a_key_the_replayed_ping_of_an_alive_member_is_acked_only_to_that_member() {
     a.knows("c");
     a.receive(B, new Ping(7, "a", "c", C));

@@ -10,6 +10,7 @@ import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ class UnknownPingersTest {
   }
 
   @Test
+  @Promise("L3")
   void an_unknown_pinger_triggers_a_push_pull_with_a_known_member() {
     probedBy("x");
     a.passAcking(GRACE_MILLIS - 1);
@@ -68,6 +70,7 @@ class UnknownPingersTest {
   }
 
   @Test
+  @Promise("L3")
   void forged_pings_at_most_double_the_push_pulls() {
     int intervals = 20;
     for (int i = 0; i < 10 * 30 * intervals; i++) {

@@ -19,6 +19,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -64,6 +65,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("G7")
   void a_new_name_is_pinged_immediately_and_becomes_a_member_when_it_acks() {
     a.receive(B, alive(1, "b"));
     assertThat(a.swim.size()).isEqualTo(1);
@@ -78,6 +80,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void a_name_that_never_acks_expires_without_being_listed_or_rebroadcast() {
     letIn("b");
     a.receive(B, claim("fake", NOWHERE));
@@ -102,6 +105,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void two_hundred_new_names_are_pinged_per_second_and_the_next_one_is_rejected() {
     flood(0, 200);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
@@ -142,6 +146,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void concurrent_verifications_are_limited() {
     SwimConfig lan = SwimConfig.lan();
     SwimConfig.Probe slow =
@@ -155,6 +160,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("G7")
   void unverified_names_are_excluded_from_cluster_size_gossip_and_probes() {
     letIn("b");
     flood(0, 200);
@@ -208,6 +214,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void the_fallback_is_limited_to_sixteen_members_per_second() {
     letIn("b");
     flood(0, 200);
@@ -217,6 +224,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("G7")
   void members_from_an_outgoing_push_pull_need_no_verification() {
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), state(0, 1_000));
@@ -225,6 +233,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  @Promise("L2")
   void members_from_an_incoming_push_pull_must_ack_a_ping() {
     a.swim.onStream(a.nowNanos, new StreamId(false, 1), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1);

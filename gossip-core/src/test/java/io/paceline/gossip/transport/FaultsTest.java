@@ -2,6 +2,7 @@ package io.paceline.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,6 +35,7 @@ final class FaultsTest {
   }
 
   @Test
+  @Promise("L1")
   void a_bug_is_counted_by_its_location() {
     Faults faults = new Faults(NettyDriver.class);
 
@@ -44,6 +46,7 @@ final class FaultsTest {
   }
 
   @Test
+  @Promise({"T7", "L1", "L7"})
   void a_fault_kind_is_logged_immediately_and_then_summarized_every_ten_seconds() {
     Faults.Kind kind = new Faults.Kind();
     long start = Long.MAX_VALUE - 1;

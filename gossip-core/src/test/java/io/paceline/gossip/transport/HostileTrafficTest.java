@@ -17,6 +17,7 @@ import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -62,6 +63,7 @@ final class HostileTrafficTest {
   // ---- whatever arrives ----
 
   @Test
+  @Promise("L1")
   void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer() throws IOException {
     System.out.println("repeat with -Dsurvival.seed=" + seed);
     HostileCorpus corpus = new HostileCorpus(seed, 10);
@@ -106,6 +108,7 @@ final class HostileTrafficTest {
   // ---- streams ----
 
   @Test
+  @Promise("L5")
   void slow_clients_are_closed_at_the_timeout() throws IOException {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     List<Socket> slow = connect(node, 40);
@@ -141,6 +144,7 @@ final class HostileTrafficTest {
   }
 
   @Test
+  @Promise("L5")
   void of_500_connections_128_are_kept_and_the_others_rejected() throws IOException {
     RunningEngine node = node(WireOptions.plain(), LONG);
     List<Socket> crowd = connect(node, 500);
@@ -156,6 +160,7 @@ final class HostileTrafficTest {
   }
 
   @Test
+  @Promise("L5")
   void a_client_that_never_reads_the_response_is_closed() throws IOException {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     byte[] state =
@@ -216,6 +221,7 @@ final class HostileTrafficTest {
   }
 
   @Test
+  @Promise("L4")
   void a_packet_of_decompression_bombs_is_rejected_at_the_cost_of_one() throws IOException {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     node.send(HostileCorpus.packetOfBombs());
@@ -226,6 +232,7 @@ final class HostileTrafficTest {
   // ---- without the key ----
 
   @Test
+  @Promise("G1")
   void a_packet_without_the_key_is_counted_and_dropped() throws IOException {
     RunningEngine node = node(keyed(), SHORT);
     PeerAddress nowhere = PeerAddress.of(node.driver.address());

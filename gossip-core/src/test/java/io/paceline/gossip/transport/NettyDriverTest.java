@@ -17,6 +17,7 @@ import io.paceline.gossip.transport.RecordingEngine.Packet;
 import io.paceline.gossip.transport.RecordingEngine.Resolved;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -106,6 +107,7 @@ final class NettyDriverTest {
   }
 
   @EachIo
+  @Promise("L1")
   void a_malformed_packet_is_counted_by_reason_and_the_next_one_is_handled(EventLoops.Io io)
       throws IOException {
     RunningDriver driver = driver(io);
@@ -122,6 +124,7 @@ final class NettyDriverTest {
   }
 
   @EachIo
+  @Promise("L1")
   void an_engine_that_throws_gets_the_next_packet_anyway(EventLoops.Io io) throws IOException {
     RunningDriver driver = driver(io);
     DatagramSocket peer = peer();

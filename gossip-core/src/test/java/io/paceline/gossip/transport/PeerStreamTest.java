@@ -24,6 +24,7 @@ import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -140,6 +141,7 @@ final class PeerStreamTest {
   }
 
   @Test
+  @Promise("L3")
   void a_kept_stream_needs_no_slot_and_reports_its_end() throws Exception {
     RunningDriver driver = driver();
     driver.engine.onStream =
@@ -214,6 +216,7 @@ final class PeerStreamTest {
   }
 
   @Test
+  @Promise("L5")
   void a_silent_stream_is_closed_soon() throws Exception {
     RunningDriver driver = driver();
     Socket socket = connect(driver);

@@ -7,6 +7,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ final class SourceFilterTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise("G6")
   void a_packet_from_a_disallowed_source_is_counted_and_dropped(EventLoops.Io io) throws Exception {
     try (RunningDriver driver = new RunningDriver(io)) {
       driver.refused.add(InetAddress.getByName("127.0.0.2"));
@@ -43,6 +45,7 @@ final class SourceFilterTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise("G6")
   void a_stream_from_a_disallowed_source_is_closed_immediately(EventLoops.Io io) throws Exception {
     try (RunningDriver driver = new RunningDriver(io);
         Socket socket = new Socket()) {

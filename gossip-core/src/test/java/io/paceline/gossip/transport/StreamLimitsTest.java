@@ -3,6 +3,7 @@ package io.paceline.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ final class StreamLimitsTest {
   }
 
   @Test
+  @Promise("L5")
   void a_non_member_gets_eight_streams_and_leaves_the_rest_to_others() {
     assertThat(opened(nonMember, 20)).isEqualTo(8);
     assertThat(limits.open(ip(10, 0, 0, 3))).isTrue();
@@ -44,6 +46,7 @@ final class StreamLimitsTest {
   }
 
   @Test
+  @Promise("L5")
   void non_members_from_many_addresses_leave_room_for_members() {
     long nonMembers = IntStream.range(0, 200).filter(i -> limits.open(ip(10, 0, 1, i))).count();
     assertThat(nonMembers).isEqualTo(96);
@@ -63,6 +66,7 @@ final class StreamLimitsTest {
   }
 
   @Test
+  @Promise("L8")
   void a_host_gets_as_much_memory_as_it_leaves_to_others() {
     PeerAddress greedy = new PeerAddress(nonMember, 1);
     assertThat(limits.takeBytes(greedy, 500)).isTrue();

@@ -12,6 +12,7 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ final class StreamMemoryTest {
   }
 
   @Test
+  @Promise("L5")
   void a_stream_beyond_the_memory_budget_is_closed_without_affecting_another() {
     byte[] message = userMessage(60_000);
     EmbeddedChannel first = new EmbeddedChannel(stream(1));
@@ -118,6 +120,7 @@ final class StreamMemoryTest {
   }
 
   @Test
+  @Promise("L5")
   void a_reply_beyond_the_memory_budget_is_not_sent() {
     PeerStream stream = stream(1);
     EmbeddedChannel channel = new EmbeddedChannel(stream);

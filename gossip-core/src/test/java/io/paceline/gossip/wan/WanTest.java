@@ -11,6 +11,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,6 +52,7 @@ final class WanTest {
   }
 
   @Test
+  @Promise("W2")
   void a_member_without_settings_imports_over_tls_and_survives_its_gateway(@TempDir Path dir)
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
@@ -114,6 +116,7 @@ final class WanTest {
   }
 
   @Test
+  @Promise("W1")
   void a_link_lasts_only_while_both_sides_trust_the_ca_of_the_other(@TempDir Path dir)
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
@@ -194,6 +197,7 @@ final class WanTest {
   }
 
   @Test
+  @Promise("W1")
   void verifies_the_datacenter_in_the_certificates_of_clients_and_servers(@TempDir Path dir)
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
@@ -258,6 +262,7 @@ final class WanTest {
   }
 
   @Test
+  @Promise({"W3", "L6"})
   void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
     GossipNode gateway = start(member("west", "w").label("").wan(candidate().build()));
     List<Socket> sockets = new ArrayList<>();
@@ -286,6 +291,7 @@ final class WanTest {
   /** A proxy on the gateway's host would otherwise let its clients bypass TLS. */
   @Test
   @Interop
+  @Promise("W3")
   void a_pool_without_a_key_rejects_a_loopback_address_that_no_member_has() throws Exception {
     InetSocketAddress bind =
         new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);
@@ -301,6 +307,7 @@ final class WanTest {
   }
 
   @Test
+  @Promise({"L6", "L8"})
   void closes_a_link_whose_peer_does_not_read() throws Exception {
     GossipNode gateway =
         start(member("west", "w").wan(candidate().exports(List.of("web")).build()));

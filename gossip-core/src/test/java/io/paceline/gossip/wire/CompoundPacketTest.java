@@ -11,6 +11,7 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -124,6 +125,7 @@ class CompoundPacketTest {
   // --- nesting and what it costs
 
   @Test
+  @Promise("L4")
   void wrappers_nest_four_deep_and_no_deeper() throws Exception {
     byte[] four = compound(compress(compound(compress(nack(1)))));
     assertThat(packets.decode(PLAIN, four)).containsExactly(new Nack(1));
@@ -141,6 +143,7 @@ class CompoundPacketTest {
   }
 
   @Test
+  @Promise("L4")
   void a_packet_decompresses_to_64_KiB_in_all_and_no_more() throws Exception {
     byte[] largest = new byte[WireLimits.DATAGRAM_DECOMPRESSED_BYTES];
     largest[0] = 8;
@@ -154,6 +157,7 @@ class CompoundPacketTest {
   }
 
   @Test
+  @Promise("L4")
   void a_packet_has_1024_parts_in_all_and_the_others_are_reported_once() throws Exception {
     byte[] full = compound(Collections.nCopies(255, nack(1)).toArray(byte[][]::new));
     assertThat(packets.decode(PLAIN, compound(full, full, full, full, full, nack(2))))

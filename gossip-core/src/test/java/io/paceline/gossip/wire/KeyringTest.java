@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +42,7 @@ class KeyringTest {
   }
 
   @Test
+  @Promise("G2")
   void any_key_but_the_primary_can_be_removed() {
     Keyring ring = Keyring.of(List.of(A, B));
     assertThatThrownBy(() -> ring.remove(A)).isInstanceOf(IllegalArgumentException.class);
@@ -74,6 +76,7 @@ class KeyringTest {
   }
 
   @Test
+  @Promise("G3")
   void a_key_is_never_printed() {
     Keyring ring = Keyring.of(List.of(A, B));
     assertThat(ring.toString()).isEqualTo("Keyring[2 keys]");

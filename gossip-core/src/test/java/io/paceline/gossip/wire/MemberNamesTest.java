@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import io.paceline.validation.Names;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ class MemberNamesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "a\nb", "a\u0000", "\u007f", "\u0085", "\u200e", "\u2028", "\ud83d", "\u202e"})
+  @Promise({"G8", "L4"})
   void control_and_format_characters_make_no_name(String name) {
     assertThat(Names.isValidMember(name)).isFalse();
     if (!name.equals("\ud83d")) { // which has no encoding
@@ -43,6 +45,7 @@ class MemberNamesTest {
   }
 
   @Test
+  @Promise("L4")
   void a_name_has_255_bytes_at_most() throws Exception {
     assertThat(Names.isValidMember("x".repeat(255))).isTrue();
     assertThat(MemberNames.read(text("x".repeat(255)))).hasSize(255);

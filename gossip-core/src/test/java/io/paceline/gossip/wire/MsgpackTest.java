@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import java.util.HexFormat;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -203,6 +204,7 @@ class MsgpackTest {
   }
 
   @Test
+  @Promise("L4")
   void values_nest_sixteen_deep_and_no_deeper() throws Exception {
     reader("91".repeat(16) + "00").skip();
     assertFails(Reason.TOO_DEEP, () -> reader("91".repeat(17) + "00").skip());

@@ -17,6 +17,7 @@ import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -65,6 +66,7 @@ class PacketCodecTest {
   // --- label
 
   @Test
+  @Promise("G6")
   void another_label_or_none_is_rejected() throws Exception {
     WireOptions prod = PLAIN.withLabel("prod");
     byte[] packet = encode(prod, PING);
@@ -101,6 +103,7 @@ class PacketCodecTest {
   // --- encryption
 
   @Test
+  @Promise("G2")
   void a_keyring_decrypts_with_any_of_its_keys() throws Exception {
     WireOptions old = PLAIN.withKeyring(Keyring.of(List.of(KEY)));
     Keyring rotating = Keyring.of(List.of(KEY));
@@ -124,6 +127,7 @@ class PacketCodecTest {
   }
 
   @Test
+  @Promise("G5")
   void plain_bytes_are_rejected_unless_incoming_packets_are_not_verified() throws Exception {
     WireOptions strict = PLAIN.withKeyring(Keyring.of(List.of(KEY)));
     packets.assertRefused(Reason.UNDECRYPTABLE, strict, encode(PLAIN, PING));
@@ -133,6 +137,7 @@ class PacketCodecTest {
   }
 
   @Test
+  @Promise("G5")
   void plain_bytes_are_sent_while_outgoing_packets_are_not_verified() throws Exception {
     WireOptions first = PLAIN.withKeyring(Keyring.of(List.of(KEY))).withVerify(false, false);
     assertThat(encode(first, PING)).isEqualTo(encode(PLAIN, PING));
@@ -192,6 +197,7 @@ class PacketCodecTest {
   }
 
   @Test
+  @Promise("L4")
   void a_mapped_ipv4_address_is_the_ipv4_address() throws Exception {
     String mapped = "b000000000000000000000ffff0a000001";
     Alive expected =
@@ -218,12 +224,14 @@ class PacketCodecTest {
     "a40a000001, a16e, c0, a50105020205",
     "a40a000001, a16e, c0, a701050202050505"
   })
+  @Promise("L4")
   void an_alive_with_a_bad_address_name_or_version_vector_is_rejected(
       String address, String name, String meta, String versions) {
     packets.assertRefused(Reason.INVALID_VALUE, alive(address, name, meta, versions));
   }
 
   @Test
+  @Promise("L4")
   void a_meta_has_512_bytes_at_most() throws Exception {
     String longest = "da0200" + "00".repeat(512);
     assertThat(packets.decode(alive("a40a000001", "a16e", longest, "a6010502020505"))).hasSize(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -45,6 +46,7 @@ class SealedBlockTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 15, 16, 17, 1_400})
+  @Promise("G1")
   void both_versions_open_under_keys_of_all_sizes(int length) throws Exception {
     byte[] plain = new byte[length];
     Arrays.fill(plain, (byte) 7);
@@ -58,6 +60,7 @@ class SealedBlockTest {
   }
 
   @Test
+  @Promise("G1")
   void keys_are_tried_in_order_until_one_fits() throws Exception {
     byte[] sealed = seal(SealedBlock.VERSION, new byte[] {42}, key(32, 3));
     assertThat(open(sealed, LABEL, key(16, 1), key(24, 2), key(32, 3))).containsExactly(42);
@@ -65,6 +68,7 @@ class SealedBlockTest {
   }
 
   @Test
+  @Promise("G1")
   void the_label_is_authenticated_though_it_is_not_inside() {
     byte[] sealed = seal(SealedBlock.VERSION, new byte[] {42}, key(16, 1));
     assertUndecryptable(sealed, new byte[0], key(16, 1));
@@ -72,6 +76,7 @@ class SealedBlockTest {
   }
 
   @Test
+  @Promise("G1")
   void every_single_flipped_bit_is_noticed() {
     byte[] sealed = seal(SealedBlock.VERSION, new byte[20], key(16, 1));
     for (int bit = 0; bit < 8 * sealed.length; bit++) {
@@ -119,6 +124,7 @@ class SealedBlockTest {
   }
 
   @Test
+  @Promise("G1")
   void no_two_blocks_share_a_nonce() {
     byte[] first = seal(SealedBlock.VERSION, new byte[1], key(16, 1));
     byte[] second = seal(SealedBlock.VERSION, new byte[1], key(16, 1));

@@ -11,6 +11,7 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -43,6 +44,7 @@ class SerfBoundsTest {
   }
 
   @Test
+  @Promise("L4")
   void a_message_is_no_larger_than_a_datagram() throws WireFormatException {
     assertRead(eventOf(65_536));
     assertTooLarge(eventOf(65_537));
@@ -63,6 +65,7 @@ class SerfBoundsTest {
   }
 
   @Test
+  @Promise("L4")
   void a_query_has_up_to_512_filters() throws WireFormatException {
     assertRead(query(512));
     assertTooLarge(query(513));
@@ -78,6 +81,7 @@ class SerfBoundsTest {
   }
 
   @Test
+  @Promise("L4")
   void a_state_names_up_to_100_000_members_of_each_kind() throws WireFormatException {
     assertRead(state(100_000, 100_000, 0, List.of()));
     assertTooLarge(state(100_001, 0, 0, List.of()));
@@ -85,6 +89,7 @@ class SerfBoundsTest {
   }
 
   @Test
+  @Promise("L4")
   void a_state_holds_up_to_10_000_events_and_an_empty_slot_counts_as_one()
       throws WireFormatException {
     List<Event> two = Collections.nCopies(2, new Event("e", Bytes.EMPTY));

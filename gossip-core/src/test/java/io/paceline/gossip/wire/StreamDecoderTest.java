@@ -16,6 +16,7 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,6 +132,7 @@ class StreamDecoderTest {
   // --- label and encryption
 
   @Test
+  @Promise("G1")
   void the_response_carries_no_label_but_authenticates_it() throws Exception {
     WireOptions options = PLAIN.withLabel("prod").withKeyring(RING);
     byte[] answer = new StreamCodec(options).encode(PING, false);
@@ -179,6 +181,7 @@ class StreamDecoderTest {
   // --- limits
 
   @Test
+  @Promise("L4")
   void a_length_above_the_limit_is_rejected_before_its_bytes_come() {
     byte[] header = HexFormat.of().parseHex("0a01400001"); // 20 MiB and one
     assertRefused(Reason.TOO_LARGE, PLAIN.withKeyring(RING), header);
@@ -214,6 +217,7 @@ class StreamDecoderTest {
   }
 
   @Test
+  @Promise("L4")
   void a_stream_decompresses_to_40_MiB_and_no_more() throws Exception {
     // A user message longer than the limit: 20 MiB of body are allowed, so padding fills the rest.
     MsgpackWriter out = new MsgpackWriter();

@@ -6,6 +6,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.Transport;
+import io.paceline.testing.Promise;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ class AnnotatedPodTest {
   }
 
   @Test
+  @Promise("H1")
   void annotations_describe_the_instance() {
     pod.annotate("tags", "v2, canary,").annotate("attribute-path", "/shop");
 
@@ -72,6 +74,7 @@ class AnnotatedPodTest {
     "port,https",
     "address,192.0.2.1"
   })
+  @Promise("H1")
   void an_invalid_annotation_is_named(String key, String value) {
     pod.annotate(key, value);
 

@@ -12,6 +12,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -135,6 +136,7 @@ class KubernetesPodsTest {
   }
 
   @Test
+  @Promise("H1")
   void follows_the_life_of_a_pod_of_its_own_node_only() throws Exception {
     start();
     api.create(pod("elsewhere").node("another"));
@@ -171,6 +173,7 @@ class KubernetesPodsTest {
   }
 
   @Test
+  @Promise("H1")
   void reports_each_problem_once_even_over_a_restart() throws Exception {
     TestPod invalid = pod("invalid").annotate("port", "https");
     api.create(invalid);

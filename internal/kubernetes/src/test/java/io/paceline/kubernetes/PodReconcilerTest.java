@@ -9,6 +9,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.kubernetes.PodReconciler.Outcome;
+import io.paceline.testing.Promise;
 import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.net.URI;
@@ -102,6 +103,7 @@ class PodReconcilerTest {
   }
 
   @Test
+  @Promise("H1")
   void a_namespace_registers_only_the_names_that_it_is_allowed() {
     Outcome outcome =
         reconcile(

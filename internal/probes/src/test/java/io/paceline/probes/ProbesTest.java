@@ -14,6 +14,7 @@ import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -77,6 +78,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void nothing_is_sent_to_a_host_that_checks_may_not_reach() throws Exception {
     int port = server(200, Map.of());
     for (HealthCheck check :
@@ -138,6 +140,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void a_redirect_leads_only_to_addresses_that_checks_may_reach() throws Exception {
     int port = server(302, Map.of("Location", "http://127.0.0.2/internal"));
     HealthCheck check = HealthCheck.http(url(port, "/")).followRedirects(true).build();
@@ -154,6 +157,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void headers_follow_a_redirect_only_within_their_origin() throws Exception {
     int other = server(307, Map.of("Location", url(server(200, Map.of()), "/up")));
     int same = server(307, Map.of("Location", "/again"));
@@ -170,6 +174,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void a_loop_of_redirects_ends() throws Exception {
     HealthCheck check =
         HealthCheck.http(url(server(301, Map.of("Location", "again")), ""))
@@ -227,6 +232,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void headers_are_sent_and_the_output_omits_headers_credentials_and_query() throws Exception {
     int port = server(200, Map.of());
     String url = "http://user:secret@127.0.0.1:" + port + "/healthz?token=secret";
@@ -238,6 +244,7 @@ class ProbesTest {
   }
 
   @Test
+  @Promise("T8")
   void a_non_http_response_is_critical() throws Exception {
     int port = server("SSH-2.0-OpenSSH_9.6\r\n").getLocalPort();
     assertThatThrownBy(() -> execute(HealthCheck.http(url(port, "/")).build(), LONG))

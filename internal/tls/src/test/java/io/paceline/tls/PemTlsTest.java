@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
@@ -120,6 +121,7 @@ final class PemTlsTest {
   }
 
   @Test
+  @Promise("W1")
   void mutual_tls_requires_a_certificate_of_the_authority_from_both_sides() throws IOException {
     PemTls server = mutual(ca.file(), first);
     PemTls stranger = mutual(ca.file(), new TestCa(directory, "other").issue("stranger"));
@@ -158,6 +160,7 @@ final class PemTlsTest {
   }
 
   @Test
+  @Promise("W1")
   void peer_of_an_open_connection_is_distrusted_once_it_expires_or_its_ca_is_removed()
       throws IOException {
     PemTls client = mutual(ca.file(), first);

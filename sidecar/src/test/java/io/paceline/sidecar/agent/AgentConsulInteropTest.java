@@ -8,6 +8,7 @@ import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Nsupdate;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -124,6 +125,7 @@ class AgentConsulInteropTest {
   }
 
   @Test
+  @Promise("C1")
   void member_without_a_token_adds_an_instance_only_to_a_service_that_is_merged() throws Exception {
     consul.put(
         "/v1/catalog/register",
@@ -158,6 +160,7 @@ class AgentConsulInteropTest {
   }
 
   @Test
+  @Promise("D2")
   void dns_update_reaches_consul_and_a_stale_copy_there_does_not_hold_its_name(@TempDir Path folder)
       throws Exception {
     Nsupdate client = Nsupdate.withNewKey(folder, "web");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -32,6 +33,7 @@ class AgentDnsTest {
       """;
 
   @Test
+  @Promise("D1")
   void txt_has_the_attributes_without_any_option() throws Exception {
     assertThat(txtOfAgent(""))
         .containsExactly("srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart");

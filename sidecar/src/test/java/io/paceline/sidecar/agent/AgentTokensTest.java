@@ -16,6 +16,7 @@ import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.URI;
@@ -54,6 +55,7 @@ class AgentTokensTest {
   @TempDir Path directory;
 
   @Test
+  @Promise({"T3", "T9"})
   void every_route_declares_the_right_of_its_kind_and_is_refused_without_it() throws Exception {
     Path tokens = tokens(line("read") + line("register:*"));
     try (Agent agent = Agents.start("a", "--diagnostics --http-tokens " + tokens)) {
@@ -85,6 +87,7 @@ class AgentTokensTest {
   }
 
   @Test
+  @Promise("T4")
   void handlers_change_the_registry_only_within_the_scope_of_their_client() {
     noClasses()
         .that()
@@ -100,6 +103,7 @@ class AgentTokensTest {
   }
 
   @Test
+  @Promise({"T5", "T6"})
   void a_token_ends_with_its_line_and_the_own_user_needs_none() throws Exception {
     Path tokens = tokens(line("read") + line("operate"));
     try (Agent agent = Agents.start("a", "--http-tokens " + tokens)) {
@@ -114,6 +118,7 @@ class AgentTokensTest {
   }
 
   @Test
+  @Promise("T3")
   void rights_without_a_token_are_a_setting() throws Exception {
     try (Agent agent = Agents.start("a", "--http-anonymous read")) {
       assertThat(status(agent, "GET /metrics", "")).isEqualTo(200);
@@ -122,6 +127,7 @@ class AgentTokensTest {
   }
 
   @Test
+  @Promise({"T1", "T3", "T2"})
   void the_default_rights_reach_neither_the_keys_nor_another_web_site() throws Exception {
     try (Agent agent = Agents.start("a", "--http-anonymous operate")) {
       assertThat(status(agent, "GET /v1/operator/keyring", "")).isEqualTo(403);

@@ -13,6 +13,7 @@ import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -168,6 +169,7 @@ class PassThroughInteropTest {
   }
 
   @Test
+  @Promise("C3")
   void callers_token_decides_which_services_it_changes_and_sees() throws Exception {
     String shop = tokenFor("shop");
     String other = tokenFor("other");
@@ -225,6 +227,7 @@ class PassThroughInteropTest {
   }
 
   @Test
+  @Promise("C4")
   void service_is_written_with_its_own_token_also_after_a_restart(@TempDir Path directory)
       throws Exception {
     consul.put(
@@ -268,6 +271,7 @@ class PassThroughInteropTest {
   }
 
   @Test
+  @Promise("C3")
   void only_the_callers_token_grants_access() {
     assertThat(send(request(agent, "PUT", "kv/k", "")).body()).contains("Permission denied");
     assertThat(send(request(agent, "PUT", "kv/k?token=" + ROOT, "")).statusCode()).isEqualTo(200);

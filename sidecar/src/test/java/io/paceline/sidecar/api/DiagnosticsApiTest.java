@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiagnosticsApiTest {
   @Test
+  @Promise("T10")
   void a_recording_has_neither_the_environment_nor_command_lines(@TempDir Path directory)
       throws IOException {
     Router.Builder routes = Router.builder();

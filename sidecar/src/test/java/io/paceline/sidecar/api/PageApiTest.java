@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.Promise;
 import io.paceline.validation.DisplayText;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -30,6 +31,7 @@ class PageApiTest {
   }
 
   @Test
+  @Promise("T9")
   void page_is_served_at_the_usual_paths() {
     assertThat(get("/").headers()).containsEntry("Location", "/ui/");
     assertThat(get("/ui").headers()).containsEntry("Location", "/ui/");
@@ -58,6 +60,7 @@ class PageApiTest {
 
   /** Its regular expression means the same in Java. */
   @Test
+  @Promise("H2")
   void page_replaces_the_characters_that_terminal_and_log_replace() {
     Matcher unsafe = Pattern.compile("UNSAFE = /(.*)/gu;").matcher(get("/ui/dom.js").body().utf8());
     assertThat(unsafe.find()).isTrue();

@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OutOfMemoryExitTest {
   @Test
+  @Promise("L9")
   void the_launchers_jvm_exits_at_the_first_error() throws IOException {
     assertThat(Files.readAllLines(Path.of("../deploy/launcher/jvm.options")))
         .contains("-XX:+ExitOnOutOfMemoryError");
@@ -20,6 +22,7 @@ class OutOfMemoryExitTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"one large allocation", "a full heap"})
+  @Promise("L9")
   void the_process_exits_although_the_error_is_caught(String cause) throws Exception {
     Process process =
         new ProcessBuilder(

@@ -7,6 +7,7 @@ import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.KeyFile;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -77,6 +78,7 @@ class PacelineCommandTest {
   }
 
   @Test
+  @Promise("T3")
   void tokengen_prints_a_secret_and_adds_only_its_hash(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("tokens"), "# no line feed");
     assertThat(run("tokengen", "--file", file.toString(), "web", "read,register:web")).isZero();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
@@ -111,6 +112,7 @@ class CliErrorsIT {
   }
 
   @Test
+  @Promise("T1")
   void listening_beyond_loopback_without_protection_is_7() {
     assertFailure(agent("--bind", "0.0.0.0:0"), 7, "--allow-unencrypted");
     assertFailure(agent("--http", "0.0.0.0:0"), 7, "--http-tokens");

@@ -20,6 +20,7 @@ import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -69,6 +70,7 @@ final class HeapLimitsIT {
   }
 
   @Test
+  @Promise("L8")
   void an_agent_whose_inputs_are_all_full_refuses_the_excess_and_answers() throws Exception {
     register("web", List.of());
 

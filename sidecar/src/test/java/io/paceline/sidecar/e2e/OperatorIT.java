@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
@@ -144,6 +145,7 @@ class OperatorIT {
   }
 
   @Test
+  @Promise({"G3", "T3", "T7"})
   void key_is_replaced_on_all_members_and_never_shown() throws Exception {
     String next = secret("next", NEXT + "\n").toString();
     String old = directory.resolve("keys").toString(); // the file that --key-file names
@@ -169,6 +171,7 @@ class OperatorIT {
   }
 
   @Test
+  @Promise("L7")
   void web_page_cannot_install_a_key() throws Exception {
     HttpRequest.Builder post =
         HttpRequest.newBuilder(URI.create("http://" + a.http() + "/v1/operator/keyring"))
@@ -236,6 +239,7 @@ class OperatorIT {
   }
 
   @Test
+  @Promise("T10")
   void diagnostics_are_given_only_where_they_are_switched_on() throws Exception {
     assertThat(get(a, "/debug/threads").body()).contains("\"paceline-http");
     assertThat(get(a, "/debug/heap").body()).contains("java.lang.String");
@@ -246,6 +250,7 @@ class OperatorIT {
 
   @Test
   @Interop
+  @Promise("T6")
   void consuls_own_tool_works() throws Exception {
     String consul = RealProgram.CONSUL.path().toString();
     assertThat(tool(consul, "event", "-name=by-consul", "x")).contains("Event ID");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -172,6 +173,7 @@ class PageIT {
   }
 
   @Test
+  @Promise("T9")
   void text_from_peers_is_never_markup() {
     String markup = "<img src=x onerror=alert(1)>";
     InProcessCommand.run(
@@ -208,6 +210,7 @@ class PageIT {
   }
 
   @Test
+  @Promise("T9")
   void asks_for_the_token_of_an_agent_that_has_one() throws IOException {
     Path file =
         Secrets.write(

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ class AgentLogTest {
   }
 
   @Test
+  @Promise("H2")
   void peer_cannot_forge_a_line_by_its_name() {
     logger(Level.INFO).info("member {} joined", "x\n2026 ERROR forged\u001b[2J");
     assertThat(text()).hasLineCount(1).endsWith("member x?2026 ERROR forged?[2J joined\n");

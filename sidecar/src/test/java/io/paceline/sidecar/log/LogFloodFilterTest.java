@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.spi.FilterReply;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ class LogFloodFilterTest {
       new LogFloodFilter(() -> nowNanos, (logger, lines) -> reports.add(logger + " " + lines));
 
   @Test
+  @Promise("L10")
   void a_flood_is_cut_off_and_reported_without_silencing_other_loggers() {
     assertThat(passed("members", LogFloodFilter.BURST + 100)).isEqualTo(LogFloodFilter.BURST);
     assertThat(passed("dns", 1)).isOne();
@@ -28,6 +30,7 @@ class LogFloodFilterTest {
   }
 
   @Test
+  @Promise("L10")
   void a_flood_cannot_hide_a_change_from_the_audit_log() {
     assertThat(passed("ClientAuditLog", 5_000)).isEqualTo(5_000);
   }

@@ -6,6 +6,7 @@ import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,6 +53,7 @@ class AgentOptionsTest {
   }
 
   @Test
+  @Promise("T1")
   void defaults_are_loopback_and_the_known_ports() throws IOException {
     AgentOptions options = Agents.options("");
     GossipConfig config = options.gossip();
@@ -69,6 +71,7 @@ class AgentOptionsTest {
   }
 
   @Test
+  @Promise("D3")
   void multicast_dns_is_off_until_a_link_is_named() throws IOException {
     assertThat(Agents.options("").dns.mdns.config()).isEmpty();
     MdnsConfig mdns =
@@ -190,6 +193,7 @@ class AgentOptionsTest {
           --mdns 127.0.0.1:5353       | --mdns takes no port
           --mdns 10.0.0.1 --mdns-browse ipp | mDNS type (ipp) must be _NAME._tcp
           """)
+  @Promise("G8")
   void usage_errors_name_the_option_and_the_value(String line, String reason) {
     assertThat(Agents.error(2, line)).contains(reason);
   }

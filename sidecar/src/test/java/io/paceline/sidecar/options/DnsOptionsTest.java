@@ -11,6 +11,7 @@ import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DnsOptionsTest {
 
   @Test
+  @Promise("D2")
   void defaults_are_those_of_the_server() throws IOException {
     DnsConfig settings = settings("");
     assertThat(PeerAddress.of(settings.bind())).hasToString("127.0.0.1:8600");

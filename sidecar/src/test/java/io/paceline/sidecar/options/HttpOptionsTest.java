@@ -11,6 +11,7 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
 import io.paceline.tls.PemTls;
@@ -37,6 +38,7 @@ class HttpOptionsTest {
   @TempDir private Path directory;
 
   @Test
+  @Promise("T1")
   void api_is_served_by_tls_with_the_operators_certificate() throws Exception {
     var ca = new TestCa(directory, "ca");
     TestCa.Issued issued = ca.issue("a");
@@ -67,6 +69,7 @@ class HttpOptionsTest {
 
   @Test
   @Interop
+  @Promise("H3")
   void secret_that_others_may_read_or_replace_is_rejected() throws Exception {
     Path key = file("key", "PRIVATE KEY", new byte[100], "rw-r--r--");
     assertThatThrownBy(() -> tls(key, key))
@@ -81,6 +84,7 @@ class HttpOptionsTest {
 
   @Test
   @Interop
+  @Promise("H3")
   void group_may_read_a_tls_key_only_if_root_owns_it() throws Exception {
     TestCa.Issued issued = new TestCa(directory, "ca").issue("a");
     Files.setPosixFilePermissions(issued.key(), PosixFilePermissions.fromString("r--r-----"));

@@ -2,6 +2,7 @@ package io.paceline.sidecar.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ class OwnerTokenTest {
   @TempDir Path directory;
 
   @Test
+  @Promise("T6")
   void is_sent_only_to_the_agent_that_wrote_it() throws IOException {
     try (OwnerToken owner = new OwnerToken(Optional.of(directory))) {
       Path file = owner.publish(AGENT);
@@ -41,6 +43,7 @@ class OwnerTokenTest {
   }
 
   @Test
+  @Promise("T6")
   void only_its_owner_can_read_the_file_and_it_ends_with_the_process() throws IOException {
     String secret;
     try (OwnerToken owner = new OwnerToken(Optional.of(directory))) {
@@ -56,6 +59,7 @@ class OwnerTokenTest {
   }
 
   @Test
+  @Promise("T6")
   void temporary_file_is_written_again_after_a_cleanup_and_ends_with_the_agent()
       throws IOException {
     Path file;

@@ -26,6 +26,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,6 +70,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("W2")
   void a_name_that_is_not_exported_is_absent_without_a_subscription() {
     for (int i = 0; i < 20_000; i++) {
       gateway.engine.onImports(gateway.nowNanos, Map.of("local" + i, true));
@@ -98,6 +100,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L6")
   void a_service_beyond_the_limit_is_unknown_and_counted() {
     sendEndlessUpdate();
 
@@ -220,6 +223,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L6")
   void an_endless_update_is_rejected_and_the_copy_stays() {
     west.update(WEB, false, encoded("web", "a"));
     sendEndlessUpdate();
@@ -237,6 +241,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L6")
   void datacenters_links_and_topics_are_limited() {
     int tooMany = (int) (WanLimits.TOPICS_HEAP / 2 / 700);
     for (int i = 0; i < WanLimits.GATEWAY_LINKS; i++) {
@@ -254,6 +259,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L8")
   void imports_are_charged_by_their_decoded_size() {
     NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "west").build();
     ServiceInstance tagged =
@@ -283,6 +289,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L6")
   void an_instance_that_is_too_large_is_not_exported() {
     NodeEntry large =
         NodeEntry.builder("node", "10.0.0.1", "east")
@@ -300,6 +307,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("L8")
   void an_export_that_outgrows_its_memory_is_incomplete_until_there_is_room() {
     int bytes = 40_000;
     NodeEntry node =

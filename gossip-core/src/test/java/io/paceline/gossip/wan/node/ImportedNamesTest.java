@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.Futures;
 import io.paceline.gossip.wan.Wan;
+import io.paceline.testing.Promise;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ final class ImportedNamesTest {
           name -> name.startsWith("web"), pending::contains, () -> nowNanos, () -> {});
 
   @Test
+  @Promise("L6")
   void random_names_evict_neither_a_service_with_instances_nor_a_retained_one() {
     names.query("WEB");
     names.retain("watched");

@@ -8,6 +8,7 @@ import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ final class PoolFramesTest {
   }
 
   @Test
+  @Promise("W3")
   void rejects_a_replay_and_a_gap() throws WireFormatException {
     byte[] first = sender.seal(MESSAGE);
     byte[] second = sender.seal(MESSAGE);
@@ -40,6 +42,7 @@ final class PoolFramesTest {
   }
 
   @Test
+  @Promise("W3")
   void a_recorded_stream_does_not_authenticate_another_connection() throws WireFormatException {
     PoolFrames later = new PoolFrames(codec);
     later.onChallenge(sender.challenge());
@@ -49,6 +52,7 @@ final class PoolFramesTest {
   }
 
   @Test
+  @Promise({"G11", "W3"})
   void a_recorded_datagram_is_neither_a_challenge_nor_its_response() {
     byte[] datagram = codec.encode(List.of(new UserMessage(Bytes.wrap(new byte[40]))), false);
 
@@ -59,6 +63,7 @@ final class PoolFramesTest {
   }
 
   @Test
+  @Promise("W3")
   void frames_cannot_be_reflected_to_their_sender() {
     PoolFrames dialler = new PoolFrames(codec);
 

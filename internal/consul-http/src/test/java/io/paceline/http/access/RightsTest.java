@@ -3,6 +3,7 @@ package io.paceline.http.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.paceline.testing.Promise;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RightsTest {
   @Test
+  @Promise("T3")
   void a_name_or_prefix_covers_services_ignoring_only_the_case_of_ascii() {
     Rights rights = Rights.parse("register:shop,register:job-*");
     assertThat(Stream.of("shop", "SHOP", "job-", "Job-1")).allMatch(rights::covers);
@@ -25,6 +27,7 @@ class RightsTest {
   }
 
   @Test
+  @Promise("T3")
   void operate_includes_the_other_rights_but_keys_need_a_token() {
     assertThat(held(Identity.ofToken("t", Rights.OPERATE))).containsExactly(Right.values());
     assertThat(held(Identity.anonymous(Rights.OPERATE)))

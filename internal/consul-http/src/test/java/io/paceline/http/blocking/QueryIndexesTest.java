@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ class QueryIndexesTest {
   private final QueryIndexes indexes = new QueryIndexes();
 
   @Test
+  @Promise("L8")
   void the_least_recently_used_read_is_forgotten_and_gets_a_higher_index() {
     long first = index("web");
 

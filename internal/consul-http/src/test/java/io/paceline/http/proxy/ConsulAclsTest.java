@@ -12,6 +12,7 @@ import io.paceline.http.HttpApi;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ class ConsulAclsTest {
   }
 
   @Test
+  @Promise("C3")
   void a_caller_without_a_token_cannot_change_a_service_whose_registration_is_still_queued() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     var registered =
@@ -66,6 +68,7 @@ class ConsulAclsTest {
   }
 
   @Test
+  @Promise({"C3", "C4"})
   void the_token_of_a_service_is_kept_but_not_gossiped_audited_or_shown() {
     String web = "{'Name': 'web', 'Check': {'TTL': '1h'}}";
     assertThat(put("service/register?token=" + SECRET, web).join().status()).isEqualTo(200);

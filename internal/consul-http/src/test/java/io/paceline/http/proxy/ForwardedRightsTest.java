@@ -8,6 +8,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.Promise;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class ForwardedRightsTest {
           read,register:*   | POST   | query              | {}                                       | 403
           operate           | POST   | query              | {}                                       | 500
           """)
+  @Promise("T3")
   void a_write_is_passed_through_only_if_it_cannot_reach_an_uncovered_service(
       String rights, String method, String path, String body, int status) {
     try (ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));

@@ -7,12 +7,14 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PassThroughTest {
   @Test
+  @Promise("T7")
   void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
     TestClient client = new TestClient("operate");
     try (ConsulServers unreachable = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));

@@ -11,6 +11,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.http.TestAgent;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,7 @@ class CatalogWriteApiTest {
   }
 
   @Test
+  @Promise("T4")
   void a_write_to_another_agents_node_is_rejected_with_the_reason() {
     String service = ", 'Address': '10.0.0.1', 'Service': {'Service': 'db'}";
     try (TestAgent peer = new TestAgent("b")) {
@@ -188,6 +190,7 @@ class CatalogWriteApiTest {
   }
 
   @Test
+  @Promise("T8")
   void the_secrets_of_a_definition_are_neither_stored_nor_shown() {
     String definition =
         "{'HTTP': 'http://u:secret@rds/up', 'header': {'A': ['secret']}, 'Body': 'secret'}";

@@ -13,6 +13,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -55,6 +56,7 @@ class CheckDefinitionsTest {
   }
 
   @Test
+  @Promise("T8")
   void a_path_does_not_bypass_the_allowed_addresses() {
     assertThatThrownBy(() -> pathCheck("169.254.169.254")).hasMessageContaining("--check-allow");
   }
@@ -103,6 +105,7 @@ class CheckDefinitionsTest {
           403 | {'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}          | may reach
           403 | {'Name':'a','GRPC':'[2001:db8::1]:22','Interval':'1s'}    | may reach
           """)
+  @Promise("T8")
   void rejection_names_its_reason(int status, String json, String reason) {
     HttpReply reply = Rejections.of(() -> read(json));
     assertThat(reply.status()).isEqualTo(status);
@@ -143,6 +146,7 @@ class CheckDefinitionsTest {
   }
 
   @Test
+  @Promise("T8")
   void the_operator_configures_the_allowed_targets() {
     CheckTargets targets = CheckTargets.of(List.of(Cidr.parse("10.0.0.0/8")));
     String json = "{'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}".replace('\'', '"');

@@ -9,6 +9,7 @@ import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +93,7 @@ class ScopedRegistryTest {
   }
 
   @Test
+  @Promise({"T4", "T7"})
   void no_endpoint_changes_a_service_that_the_token_does_not_cover() {
     List<ServiceInstance> before = agent.registry().registrations();
     for (String request : FOREIGN_CHANGES) {
@@ -104,6 +106,7 @@ class ScopedRegistryTest {
   }
 
   @Test
+  @Promise({"T3", "T7"})
   void a_token_changes_its_own_services_and_each_change_is_audited() {
     ok(web, "agent/service/register " + service("web"));
     ok(web, "agent/check/pass/web-ttl?note=secret {}");
@@ -130,6 +133,7 @@ class ScopedRegistryTest {
   }
 
   @Test
+  @Promise("T3")
   void a_token_for_all_services_changes_nodes_too() {
     TestClient all = new TestClient("register:*");
     ok(all, "agent/maintenance?enable=true {}");
@@ -137,6 +141,7 @@ class ScopedRegistryTest {
   }
 
   @Test
+  @Promise("T4")
   void a_change_is_checked_against_the_changes_that_are_queued_before_it() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     var renamed =

@@ -7,6 +7,7 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class ClientAuditLogTest {
   /** {@link Faults} logs the first of each kind at once. */
   @Test
+  @Promise("T7")
   void a_flood_without_a_token_does_not_hide_the_refusal_of_a_token() {
     Faults faults = new Faults(ClientAuditLogTest.class);
     AuditLog audit =

@@ -2,6 +2,7 @@ package io.paceline.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -44,6 +45,7 @@ class HostGuardTest {
         "2130706433",
         "127.1"
       })
+  @Promise("T2")
   void loopback_server_rejects_every_other_name(String host) {
     assertThat(loopback.admits(host)).isFalse();
   }

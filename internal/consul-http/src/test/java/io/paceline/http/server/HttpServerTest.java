@@ -13,6 +13,7 @@ import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,6 +95,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("T2")
   void foreign_host_name_is_rejected() throws IOException {
     assertThat(exchange("GET /x HTTP/1.1\r\nHost: evil.example\r\n\r\n"))
         .startsWith("HTTP/1.1 403 ");
@@ -110,6 +112,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void request_is_rejected_by_its_headers_before_its_body_is_there() throws IOException {
     server.close();
     server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
@@ -136,6 +139,7 @@ class HttpServerTest {
 
   /** What the server would have to keep for it is bounded by the sockets' buffers, a few MiB. */
   @Test
+  @Promise("L7")
   void client_that_does_not_read_its_replies_gets_no_further_ones() throws IOException {
     int requests = 100;
     byte[] large = new byte[1 << 20];
@@ -156,6 +160,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("T3")
   void token_is_required_and_permits_any_host_name() throws IOException {
     server.close();
     server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
@@ -188,6 +193,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("C3")
   void only_a_token_of_consul_is_forwarded_and_it_may_have_rights_too() throws IOException {
     server.close();
     server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
@@ -237,6 +243,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void headers_beyond_16_kib_are_431() throws IOException {
     String big = "X: " + "x".repeat(17 << 10) + "\r\n";
     assertThat(exchange("GET /x HTTP/1.1\r\nHost: localhost\r\n" + big + "\r\n"))
@@ -244,6 +251,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void more_than_100_headers_are_431() throws IOException {
     String headers = "a:b\r\n".repeat(98); // beside Host and Connection
     assertThat(exchange(with(headers.strip()))).startsWith("HTTP/1.1 200 ");
@@ -251,11 +259,13 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void request_line_beyond_8_kib_is_414() throws IOException {
     assertThat(exchange(GET.replace("/x", "/" + "x".repeat(9 << 10)))).startsWith("HTTP/1.1 414 ");
   }
 
   @Test
+  @Promise("L7")
   void body_of_1_mib_is_taken_and_one_byte_more_is_413() throws IOException {
     assertThat(exchange(put(1 << 20))).startsWith("HTTP/1.1 200 ").endsWith(" 1048576");
     assertThat(exchange(put((1 << 20) + 1))).startsWith("HTTP/1.1 413 ");
@@ -271,6 +281,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void slow_request_is_cut_off() throws IOException {
     server.close();
     server = start(SHORT, LONG);
@@ -281,6 +292,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Promise("L7")
   void idle_connection_is_closed_after_its_response() throws IOException {
     server.close();
     server = start(LONG, SHORT);

@@ -9,6 +9,7 @@ import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
+import io.paceline.testing.Promise;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -111,6 +112,7 @@ class HttpStreamTest {
   }
 
   @Test
+  @Promise("T5")
   void stream_is_closed_when_its_token_is_revoked() throws IOException {
     try (Socket client = connect()) {
       BufferedReader in = reader(client);

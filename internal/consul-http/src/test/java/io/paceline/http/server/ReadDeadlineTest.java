@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ReadDeadlineTest {
   @Test
+  @Promise("L7")
   void connection_gives_up_its_slot_between_requests_but_not_during_one() {
     var channel = new EmbeddedChannel();
     Duration patience = Duration.ofMinutes(1);

@@ -15,6 +15,7 @@ import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.server.RequestReader.Received;
 import io.paceline.memory.FairBudget;
+import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -67,6 +68,7 @@ class RequestReaderTest {
   }
 
   @Test
+  @Promise("L7")
   void rejected_request_has_no_body_in_memory() {
     Received received = received(first, head("evil.example"));
     assertThat(received.rejection()).contains(Rejection.FOREIGN_HOST);
@@ -78,6 +80,7 @@ class RequestReaderTest {
   }
 
   @Test
+  @Promise({"L7", "L8"})
   void bodies_of_all_connections_together_are_bounded() {
     first.read(head("localhost"));
     first.read(body(60));
@@ -140,6 +143,7 @@ class RequestReaderTest {
   }
 
   @Test
+  @Promise("L8")
   void only_a_large_head_is_charged_and_until_later_heads_replace_it() {
     assertThat(first.chargeHeads(HttpLimits.HEAD_BYTES_FREE + BUDGET / 2)).isTrue();
     assertThat(second.chargeHeads(HttpLimits.HEAD_BYTES_FREE)).isTrue();

@@ -12,6 +12,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
+import io.paceline.testing.Promise;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -83,6 +84,7 @@ class ResponseBudgetTest {
   }
 
   @Test
+  @Promise("L8")
   void response_beyond_the_budget_is_503_and_other_addresses_are_served() {
     assertThat(Stream.generate(() -> new Client().gets(ROOM / 3).status()).limit(4))
         .containsExactly(200, 200, 200, 503);
@@ -94,6 +96,7 @@ class ResponseBudgetTest {
   }
 
   @Test
+  @Promise("L8")
   void one_response_at_a_time_may_exceed_the_budget() {
     Client first = new Client().gets(3 * ROOM);
     assertThat(first.status()).isEqualTo(200);
@@ -107,12 +110,14 @@ class ResponseBudgetTest {
   }
 
   @Test
+  @Promise("L8")
   void body_that_many_clients_get_is_charged_once() {
     Bytes body = Bytes.wrap(new byte[ROOM / 2]);
     assertThat(Stream.generate(() -> new Client().gets(body).status()).limit(10)).containsOnly(200);
   }
 
   @Test
+  @Promise("L8")
   void client_that_has_stopped_reading_makes_room_and_one_that_reads_does_not() {
     Client reading = new Client().gets(ROOM / 2);
     Client stopped = new Client().gets(3 * ROOM);
@@ -128,6 +133,7 @@ class ResponseBudgetTest {
   }
 
   @Test
+  @Promise("L8")
   void small_responses_that_are_not_read_are_charged() {
     int fit = ROOM / HttpReplyWriter.PART_BYTES + 1;
     for (int i = 0; i < fit; i++) {
@@ -141,6 +147,7 @@ class ResponseBudgetTest {
   }
 
   @Test
+  @Promise("L8")
   void stream_is_charged_while_its_socket_is_full() {
     List<Client> clients = Stream.generate(() -> new Client().follows()).limit(10).toList();
     assertThat(clients.get(0).isOpen()).isTrue();

@@ -13,6 +13,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.Weights;
+import io.paceline.testing.Promise;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -122,6 +123,7 @@ class ConsulJsonTest {
   }
 
   @Test
+  @Promise("L7")
   void a_request_has_at_most_20_000_values_and_commas_in_a_string_are_none() {
     assertThatThrownBy(() -> request("{'Service':{'Tags':[" + "'t',".repeat(20_000) + "'t']}}"))
         .hasMessageContaining("more than 20000 values");

@@ -13,6 +13,7 @@ import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,7 @@ class BlockedTransportTest {
 
   @ParameterizedTest
   @EnumSource(Transport.class)
+  @Promise("L3")
   void both_sides_name_the_peer_and_the_protocol_once_in_ten_minutes(Transport blocked) {
     Scenario scenario = cluster(2, 1).drop(blocked, "b").hold(Duration.ofMinutes(9));
     assertThat(reports.warnings)
@@ -164,6 +166,7 @@ class BlockedTransportTest {
   }
 
   @Test
+  @Promise("L3")
   void a_healthy_cluster_checks_nothing() {
     cluster(5, 1).hold(Duration.ofMinutes(10));
     assertThat(reports.warnings).isEmpty();

@@ -24,6 +24,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -167,6 +168,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("G12")
   void a_watcher_that_is_cut_off_with_resets_hides_nothing_anywhere() {
     Scenario scenario = cluster(4).cut("c", "b").cut("c", "a");
     node(scenario, "c").resetWatches();
@@ -212,6 +214,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("G12")
   void ten_thousand_resets_rejects_nat_timeouts_and_forged_reports_suspect_no_member() {
     Scenario scenario = cluster(10);
     Simulation simulation = scenario.simulation();

@@ -13,6 +13,7 @@ import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.ForgeriesHeal;
 import io.paceline.simulator.check.ReachableIsNotHidden;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class ForgeryTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Promise("G10")
   void the_truth_is_back_within_a_minute_of_the_last_forgery(long seed) {
     new Run(seed).run();
   }

@@ -15,6 +15,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -53,6 +54,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("W2")
   void only_exported_instances_cross() {
     pool(WEST, config -> config.exports(List.of("WEB", "api-*", "tag:public")));
     pool(EAST, joining(WEST));

@@ -1,0 +1,17 @@
+package io.paceline.testing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a test as evidence for promises of {@code docs/reference/security-promises.md}. The build
+ * fails if a promise has no such test, or if a test names a promise that does not exist.
+ */
+@Retention(RetentionPolicy.SOURCE)
+@Target(ElementType.METHOD)
+public @interface Promise {
+  /** The numbers of the promises, such as {@code "T3"}. */
+  String[] value();
+}
