@@ -12,8 +12,9 @@ import java.util.Comparator;
  * to Z, as in DNS (RFC 4343). Java's own case-insensitive methods fold Unicode: they take U+017F
  * for "s", so a look-alike name would be a protected service in one map and not in the next.
  *
- * <p>Members and instances are identified by their exact name or ID, as in memberlist. A node is
- * looked up like a service, because its name is a DNS label.
+ * <p>The same holds for the names of nodes, which are DNS labels. Instances are identified by their
+ * exact ID. Gossip's messages name a member exactly, as in memberlist, but two Paceline members
+ * cannot have equal names (ADR 120).
  */
 public final class Names {
   /** The maximum length of a name in UTF-8. */

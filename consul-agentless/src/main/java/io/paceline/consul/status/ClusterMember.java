@@ -1,5 +1,6 @@
 package io.paceline.consul.status;
 
+import io.paceline.validation.Names;
 import java.util.Map;
 
 /** A member of the gossip cluster at one moment, as far as Consul is concerned with it. */
@@ -18,7 +19,8 @@ public interface ClusterMember {
 
   /** Whether its {@link #ACCESS_TAG} says that it can write to this datacenter of Consul. */
   default boolean hasAccessTo(String datacenter) {
-    return datacenter.equals(tags().get(ACCESS_TAG));
+    String announced = tags().get(ACCESS_TAG);
+    return announced != null && Names.equal(announced, datacenter);
   }
 
   /** The state of a member. */

@@ -6,6 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.ChangeToken;
+import java.util.List;
 
 /**
  * The catalog data that a cached response depends on. The response is valid until it expires or the
@@ -82,6 +83,19 @@ public interface CacheDependency {
     return now ->
         now.nodeFreshness(name).equals(freshness)
             && now.node(name).filter(token::refersTo).isPresent();
+  }
+
+  /** The nodes of all datacenters. */
+  static CacheDependency ofNodes(CatalogSnapshot snapshot) {
+    ChangeToken local = ChangeToken.of(snapshot.nodes());
+    List<ChangeToken> remote = remoteNodes(snapshot);
+    return now -> local.refersTo(now.nodes()) && remoteNodes(now).equals(remote);
+  }
+
+  private static List<ChangeToken> remoteNodes(CatalogSnapshot snapshot) {
+    return snapshot.remotes().isEmpty()
+        ? List.of()
+        : snapshot.remotes().stream().map(one -> ChangeToken.of(one.catalog().nodes())).toList();
   }
 
   static CacheDependency of(RemoteDatacenter remote) {

@@ -8,6 +8,7 @@ import io.paceline.validation.Names;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.function.Function;
  * The Instance part of a service instance name (RFC 6763 section 4.1.1): one label of any text
  * without control characters. It is the meta {@value #META} or the attribute {@value #ATTRIBUTE} if
  * that is valid and unique in the service type. Otherwise it is {@code id@node}, with hyphens for
- * dots unless that makes two names equal.
+ * dots unless that makes two names equal, and with a digest if they are equal even then.
  */
 public final class InstanceName {
   /** The attribute that requests a name. */
@@ -33,16 +34,21 @@ public final class InstanceName {
 
   private InstanceName() {}
 
-  /** The names of instances of one service, in the same order. */
+  /** The names of instances of one service, in the same order. No two are equal in DNS. */
   public static List<String> of(List<ServiceEntry> entries) {
-    List<String> names = new ArrayList<>(entries.stream().map(InstanceName::requested).toList());
+    List<String> names =
+        new ArrayList<>(entries.stream().map(entry -> shortened(requested(entry))).toList());
     // A copy gives way first, so that a host on an mDNS link cannot rename a registered instance.
     if (replaceDuplicates(
             entries, names, e -> isMirrored(e.instance()) ? defaultName(e) : requested(e))
-        && replaceDuplicates(entries, names, InstanceName::defaultName)) {
-      replaceDuplicates(entries, names, InstanceName::exactName);
+        && replaceDuplicates(entries, names, InstanceName::defaultName)
+        && replaceDuplicates(entries, names, InstanceName::exactName)) {
+      List<String> before;
+      do { // a further instance may have requested a name that the last round has given out
+        before = List.copyOf(names);
+        replaceDuplicates(entries, names, InstanceName::uniqueName);
+      } while (!names.equals(before));
     }
-    names.replaceAll(InstanceName::shortened);
     return names;
   }
 
@@ -55,14 +61,16 @@ public final class InstanceName {
     }
     for (int i = 0; i < names.size(); i++) {
       if (uses.getOrDefault(key(entries.get(i), names.get(i)), 0) > 1) {
-        names.set(i, fallback.apply(entries.get(i)));
+        names.set(i, shortened(fallback.apply(entries.get(i))));
       }
     }
     return uses.size() < names.size();
   }
 
+  /** Multicast DNS sends names in Unicode's normal form C (RFC 6762 section 16). */
   private static String key(ServiceEntry entry, String name) {
-    return Names.lowerCase(name) + "." + entry.instance().transport().label();
+    String sent = Normalizer.normalize(name, Normalizer.Form.NFC);
+    return Names.lowerCase(sent) + "." + entry.instance().transport().label();
   }
 
   /** The name that an instance gets if it is unique and short enough. */
@@ -86,6 +94,12 @@ public final class InstanceName {
   private static String exactName(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     return instance.id() + "@" + entry.node().name();
+  }
+
+  /** Tells apart IDs that differ only in case, and an {@code @} in the ID from the separator. */
+  private static String uniqueName(ServiceEntry entry) {
+    String identity = entry.instance().id() + '\0' + entry.node().name();
+    return defaultName(entry) + "~" + digest(identity.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Truncates a long name at a code point and appends a digest to keep it unique. */

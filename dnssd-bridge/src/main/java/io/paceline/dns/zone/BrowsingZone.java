@@ -335,7 +335,7 @@ final class BrowsingZone implements Zone {
       SRVRecord sent = sent();
       return sent != null && leadsToInstance(sent.getTarget())
           ? sent.getTarget()
-          : hosts.target(entry, lookup.origin());
+          : hosts.target(entry, lookup);
     }
   }
 }

@@ -174,6 +174,10 @@ public final class DnsResponder {
     List<Record> records = set.records();
     // ANY differs from transport to transport
     CacheDependency dependency = type == Type.ANY ? null : found.dependency();
+    if (dependency != null && (type == Type.SRV || type == Type.PTR || type == Type.TXT)) {
+      // These name SRV targets, and a target changes if another node takes its name.
+      dependency = dependency.and(CacheDependency.ofNodes(catalog));
+    }
     var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {

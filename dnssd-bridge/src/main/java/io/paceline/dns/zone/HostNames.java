@@ -58,9 +58,11 @@ final class HostNames {
 
   /** The linked datacenter in a name; null if there is none. A datacenter in the pool wins. */
   @Nullable RemoteDatacenter linked(ConsulName name, Zone.Lookup lookup) {
-    return isDatacenter(name.datacenter(), lookup.index())
-        ? null
-        : lookup.catalog().remote(name.datacenter()).orElse(null);
+    return linked(name.datacenter(), lookup);
+  }
+
+  private @Nullable RemoteDatacenter linked(String name, Zone.Lookup lookup) {
+    return isDatacenter(name, lookup.index()) ? null : lookup.catalog().remote(name).orElse(null);
   }
 
   /** Whether a node lies in the datacenter that a name carries. */
@@ -73,24 +75,36 @@ final class HostNames {
    * is never an alias (RFC 2782).
    *
    * <p>Unlike Consul, it uses a node's name only if that is a host name: Go's resolver fails for
-   * the whole service otherwise.
+   * the whole service otherwise. Nor does it use a name that resolves to another address, because
+   * another node has the same name in DNS.
    *
    * @return null if the instance cannot be reached by any legal name
    */
-  @Nullable Name target(ServiceEntry entry, Name origin) {
+  @Nullable Name target(ServiceEntry entry, Zone.Lookup lookup) {
+    Name origin = lookup.origin();
     String address = entry.address();
     if (IpAddress.parse(address) == null) {
       return AddressRecords.hostName(address);
     }
     if (entry.instance().address().isEmpty()) {
       String node = entry.node().name();
-      boolean usable = HOST_NAME.matcher(node).matches();
+      boolean usable = HOST_NAME.matcher(node).matches() && !isShadowed(entry.node(), lookup);
       Name target = usable ? nodeName(entry.node(), origin) : null;
       if (target != null) {
         return target;
       }
     }
     return addressName(address, entry.node(), origin);
+  }
+
+  /** Whether {@link #node} finds a node at another address under this node's name. */
+  private boolean isShadowed(NodeEntry node, Zone.Lookup lookup) {
+    String in = datacenterOf(node);
+    RemoteDatacenter remote = linked(in, lookup);
+    return (remote == null ? lookup.catalog() : remote.catalog())
+        .node(node.name())
+        .filter(found -> isIn(found, in) && !found.address().equals(node.address()))
+        .isPresent();
   }
 
   /** The name of a node; null where it does not fit into a DNS name. */

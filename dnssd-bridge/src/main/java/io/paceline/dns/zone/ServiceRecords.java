@@ -160,7 +160,7 @@ public final class ServiceRecords implements NameRecords {
     List<Server> servers = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
-      Name target = hosts.target(entry, lookup.origin());
+      Name target = hosts.target(entry, lookup);
       if (target != null) {
         int port = entry.instance().port();
         var srv =

@@ -105,6 +105,24 @@ class ResponseCacheTest {
   }
 
   @Test
+  void srv_target_leads_to_its_instance_after_another_node_has_taken_the_name() {
+    catalog.instance(ServiceInstance.builder("web").node("n1").port(80));
+    assertThat(target("web.service.consul")).isEqualTo("n1.node.dc1.consul.");
+
+    catalog.node("N1", "10.0.0.9", Map.of());
+
+    Message address = resolve(target("web.service.consul"), Type.A);
+    assertThat(address.getSection(Section.ANSWER))
+        .extracting(Record::rdataToString)
+        .containsExactly("10.0.0.1");
+  }
+
+  private String target(String name) {
+    Record first = resolve(name, Type.SRV).getSection(Section.ANSWER).get(0);
+    return ((SRVRecord) first).getTarget().toString();
+  }
+
+  @Test
   void any_letter_case_gets_the_same_response_in_the_letter_case_of_the_question() {
     catalog.instance(at("web", 1));
     String[] names = {"web.service.consul", "wEB.serVICE.consul", "web.service.CONSUL"};

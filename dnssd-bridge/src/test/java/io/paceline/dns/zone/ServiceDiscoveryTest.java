@@ -274,4 +274,24 @@ class ServiceDiscoveryTest {
     assertThat(resolve("01.0.0.10.in-addr.arpa", Type.PTR).getRcode()).isEqualTo(Rcode.NXDOMAIN);
     assertThat(resolve("9.0.0.192.in-addr.arpa", Type.PTR).getRcode()).isEqualTo(Rcode.REFUSED);
   }
+
+  @Test
+  void instances_whose_ids_differ_only_in_case_each_get_a_name_of_their_own() {
+    catalog.instance(web("a").port(1)).instance(web("A").port(2));
+
+    assertThat(targets("_web._tcp.svc.example"))
+        .extracting(name -> ((SRVRecord) only(resolve(name, Type.SRV))).getPort())
+        .containsExactlyInAnyOrder(1, 2);
+  }
+
+  @Test
+  void an_instance_cannot_request_the_shortened_name_of_another() {
+    catalog.instance(web("x".repeat(70)).port(1));
+    String label = targets("_web._tcp.svc.example").get(0).replace("._web._tcp.svc.example.", "");
+
+    catalog.instance(web("a").port(2).attributes(Map.of(InstanceName.ATTRIBUTE, label)));
+
+    assertThat(((SRVRecord) only(resolve(label + "._web._tcp.svc.example", Type.SRV))).getPort())
+        .isEqualTo(1);
+  }
 }

@@ -511,6 +511,11 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public boolean ignoresCaseOfNames(Bytes meta) {
+      return serf.tags(meta).containsKey(CatalogProtocol.TAG);
+    }
+
+    @Override
     public boolean supportsWatches(SwimMember member) {
       return serf.tags(member.meta()).containsKey(CatalogProtocol.TAG);
     }

@@ -21,8 +21,7 @@ final class CatalogView {
   private final PeerTable peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final ShownNodes nodes = new ShownNodes(builder, name -> up(name) != null);
-  private final ExternalNodes external =
-      new ExternalNodes(builder, nodes, name -> up(name) != null);
+  private final ExternalNodes external = new ExternalNodes(builder, nodes::has);
   private final IncompleteServices incomplete = new IncompleteServices(builder);
 
   /** The local member, which is not among the peers; null unless it is alive or suspect. */

@@ -1,9 +1,11 @@
 package io.paceline.gossip.replication;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.validation.Names;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * External nodes, which have no member, and the services that members register on them. A node is
  * visible while it has a service or a {@link NodeRecord}. If several members register the same
  * service on the same node, the first by name wins, so the result does not depend on arrival order.
- * An external node with a member's name is hidden: only a member defines its own services.
+ * An external node with a member's name is hidden: only a member defines its own services. Names
+ * that differ only in case are the same name.
  */
 final class ExternalNodes {
   private record Claim(String id, String owner) {
@@ -25,20 +28,18 @@ final class ExternalNodes {
   }
 
   private final SnapshotBuilder builder;
-  private final ShownNodes nodes;
   private final Predicate<String> isMember;
   private final Map<String, NavigableMap<Claim, ServiceEntry>> byNode =
       new HashMap<>(); // looked up, never iterated
 
-  ExternalNodes(SnapshotBuilder builder, ShownNodes nodes, Predicate<String> isMember) {
-    this.nodes = nodes;
+  ExternalNodes(SnapshotBuilder builder, Predicate<String> isMember) {
     this.builder = builder;
     this.isMember = isMember;
   }
 
   /** Adds or replaces a member's registration on an external node. */
   void put(String owner, ServiceEntry entry) {
-    String node = entry.node().name();
+    String node = Names.lowerCase(entry.node().name());
     String id = entry.instance().id();
     NavigableMap<Claim, ServiceEntry> claims =
         byNode.computeIfAbsent(node, name -> new TreeMap<>(Claim.ORDER));
@@ -50,7 +51,7 @@ final class ExternalNodes {
 
   /** Removes a member's registration. */
   void remove(String owner, ServiceInstance instance) {
-    String node = instance.node().orElseThrow();
+    String node = Names.lowerCase(instance.node().orElseThrow());
     NavigableMap<Claim, ServiceEntry> claims = byNode.get(node);
     if (claims == null) {
       return;
@@ -69,7 +70,7 @@ final class ExternalNodes {
    * disappeared.
    */
   void onMember(String name) {
-    NavigableMap<Claim, ServiceEntry> claims = byNode.get(name);
+    NavigableMap<Claim, ServiceEntry> claims = byNode.get(Names.lowerCase(name));
     if (claims == null) {
       return;
     }
@@ -103,13 +104,13 @@ final class ExternalNodes {
     if (isMember.test(name)) {
       return;
     }
-    ServiceEntry own = effectiveEntry(claims, NodeRecord.id(name));
-    if (own != null && NodeRecord.is(own.instance())) {
-      nodes.put(NodeRecord.node(own.instance()));
-    } else if (claims.isEmpty()) {
-      nodes.remove(name);
-    } else {
-      nodes.put(claims.firstEntry().getValue().node());
+    if (claims.isEmpty()) {
+      builder.removeNode(name);
+      return;
     }
+    NodeEntry first = claims.firstEntry().getValue().node();
+    ServiceEntry own = effectiveEntry(claims, NodeRecord.id(first.name()));
+    builder.putNode(
+        own != null && NodeRecord.is(own.instance()) ? NodeRecord.node(own.instance()) : first);
   }
 }

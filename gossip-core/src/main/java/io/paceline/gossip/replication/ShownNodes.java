@@ -1,18 +1,20 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The nodes of the visible catalog. Gossip tells "web" from "Web", but a catalog has one node for
- * both. It shows a member before an external node, and then the first by name, so the result does
- * not depend on arrival order.
+ * The nodes of the members in the visible catalog. Serf tells "web" from "Web", but a catalog has
+ * one node for both. It shows a Paceline member before any other, and then the first by name, so
+ * the result does not depend on arrival order.
  */
 final class ShownNodes {
   private final SnapshotBuilder builder;
@@ -26,10 +28,18 @@ final class ShownNodes {
     this.isMember = isMember;
   }
 
+  /** Whether a member has this name, in any case. */
+  boolean has(String name) {
+    return member(name).isPresent();
+  }
+
+  private Optional<NodeEntry> member(String name) {
+    return builder.node(name).filter(shown -> isMember.test(shown.name()));
+  }
+
   void put(NodeEntry node) {
     String key = Names.lowerCase(node.name());
-    builder
-        .node(key)
+    member(key)
         .filter(shown -> !shown.name().equals(node.name()))
         .ifPresent(
             shown -> spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(shown.name(), shown));
@@ -59,7 +69,7 @@ final class ShownNodes {
   private void showFirst(NavigableMap<String, NodeEntry> all) {
     builder.putNode(
         all.values().stream()
-            .filter(node -> isMember.test(node.name()))
+            .filter(MemberNode::isMember)
             .findFirst()
             .orElse(all.firstEntry().getValue()));
   }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which process keeps the local member's name if another one has it, too. Serf: the name
- * conflict vote.
+ * conflict vote. Between two Paceline members, a name in another case is the same name.
  *
  * <ol>
  *   <li>The other process is pinged. If it does not ack, it is an earlier run of this one, and a
@@ -68,6 +68,7 @@ final class LocalNameConflict {
 
   /** The members' answers to one question. */
   private static final class Round {
+    final String otherName;
     final PeerAddress other;
     final boolean first;
     int expected;
@@ -76,11 +77,12 @@ final class LocalNameConflict {
     boolean decided;
 
     /**
-     * @param other the other process
+     * @param claim of the other process
      * @param first whether the local one was started first
      */
-    Round(PeerAddress other, boolean first) {
-      this.other = other;
+    Round(Alive claim, boolean first) {
+      this.otherName = claim.node();
+      this.other = claim.address();
       this.first = first;
     }
 
@@ -108,26 +110,29 @@ final class LocalNameConflict {
     if (round == null && !paused && !local.isLeaving()) {
       ping(
           nowNanos,
+          claim.node(),
           claim.address(),
           (now, ack) -> {
             if (ack == null) {
               local.raiseIncarnationAbove(claim.incarnation());
             } else {
-              askMembers(now, claim.address(), ack);
+              askMembers(now, claim, ack);
             }
           });
     }
   }
 
   /** Returns false if nothing was done, because too many pings are under way. */
-  private boolean ping(long nowNanos, PeerAddress other, AddressChallenges.Outcome outcome) {
+  private boolean ping(
+      long nowNanos, String name, PeerAddress other, AddressChallenges.Outcome outcome) {
     long waitNanos = core.config.probe().interval().toNanos();
-    return challenges.begin(nowNanos, core.localName, other, true, waitNanos, outcome);
+    return challenges.begin(nowNanos, name, other, true, waitNanos, outcome);
   }
 
-  private void askMembers(long nowNanos, PeerAddress other, Ack ack) {
+  private void askMembers(long nowNanos, Alive claim, Ack ack) {
+    PeerAddress other = claim.address();
     core.counters.increment(SwimCounter.CONFLICTS);
-    Round asked = new Round(other, isFirst(nowNanos, other, ack.uptimeMillis()));
+    Round asked = new Round(claim, isFirst(nowNanos, other, ack.uptimeMillis()));
     round = asked;
     List<SwimMember> members =
         core.table.random(
@@ -161,15 +166,20 @@ final class LocalNameConflict {
   }
 
   private void count(long nowNanos, Round asked, List<PushPullNode> nodes) {
-    for (PushPullNode node : nodes) {
-      if (core.isLocal(node.name()) && node.state().isUp()) {
-        asked.forUs += node.address().equals(core.localAddress()) ? 1 : 0;
-        asked.forOther += node.address().equals(asked.other) ? 1 : 0;
-      }
+    boolean hasUs = shows(nodes, core.localName, core.localAddress());
+    boolean hasOther = shows(nodes, asked.otherName, asked.other);
+    if (hasUs != hasOther) { // a Serf agent lists both spellings of a name, and so has no vote
+      asked.forUs += hasUs ? 1 : 0;
+      asked.forOther += hasOther ? 1 : 0;
     }
     if (--asked.expected == 0) {
       decide(nowNanos, asked);
     }
+  }
+
+  private static boolean shows(List<PushPullNode> nodes, String name, PeerAddress address) {
+    return nodes.stream()
+        .anyMatch(n -> n.name().equals(name) && n.address().equals(address) && n.state().isUp());
   }
 
   private void decide(long nowNanos, Round asked) {
@@ -190,7 +200,7 @@ final class LocalNameConflict {
     LOG.warn(
         "the process at {} also has the name \"{}\"; this node keeps the name because {}",
         asked.other,
-        core.localName,
+        asked.otherName,
         asked.isUndecided()
             ? "that process is not known to be older"
             : "the other members have this node's address for that name");
@@ -206,6 +216,7 @@ final class LocalNameConflict {
     boolean pinged =
         ping(
             nowNanos,
+            asked.otherName,
             asked.other,
             (now, ack) -> {
               if (ack == null) {

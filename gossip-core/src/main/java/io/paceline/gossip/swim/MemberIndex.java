@@ -3,7 +3,9 @@ package io.paceline.gossip.swim;
 import io.paceline.collect.SortedTree;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.validation.Names;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * simulation can start from one copy (ADR 51).
  */
 public final class MemberIndex {
-  static final MemberIndex EMPTY = new MemberIndex(SortedTree.empty(), SortedTree.empty());
+  static final MemberIndex EMPTY =
+      new MemberIndex(SortedTree.empty(), SortedTree.empty(), SortedTree.empty());
 
   /** A member and its number in each order of the table, which survives changes of its state. */
   record Slot(int number, SwimMember member) {}
@@ -19,7 +22,14 @@ public final class MemberIndex {
   final SortedTree<String, Slot> byName;
   final SortedTree<PeerAddress, Slot> byAddress;
 
-  private MemberIndex(SortedTree<String, Slot> byName, SortedTree<PeerAddress, Slot> byAddress) {
+  /** Only the names with an upper-case letter, by {@link #spellingKey}. */
+  private final SortedTree<String, String> spellings;
+
+  private MemberIndex(
+      SortedTree<String, Slot> byName,
+      SortedTree<PeerAddress, Slot> byAddress,
+      SortedTree<String, String> spellings) {
+    this.spellings = spellings;
     this.byName = byName;
     this.byAddress = byAddress;
   }
@@ -43,12 +53,35 @@ public final class MemberIndex {
     Slot owner = addresses.get(address);
     boolean owns =
         owner == null || owner.number == slot.number || slot.member.state() == SwimState.ALIVE;
+    String name = slot.member.name();
+    boolean newSpelling = replaced == null && !name.equals(Names.lowerCase(name));
     return new MemberIndex(
-        byName.with(slot.member.name(), slot), owns ? addresses.with(address, slot) : addresses);
+        byName.with(name, slot),
+        owns ? addresses.with(address, slot) : addresses,
+        newSpelling ? spellings.with(spellingKey(name), name) : spellings);
   }
 
   MemberIndex without(Slot slot) {
-    return new MemberIndex(byName.without(slot.member.name()), addressesWithout(slot));
+    String name = slot.member.name();
+    return new MemberIndex(
+        byName.without(name), addressesWithout(slot), spellings.without(spellingKey(name)));
+  }
+
+  /** The members whose names differ from this one, but only in case. */
+  List<SwimMember> namesakes(String name) {
+    String lower = Names.lowerCase(name);
+    if (spellings.size() == 0 && lower.equals(name)) {
+      return List.of();
+    }
+    return Stream.concat(Stream.of(lower), spellings.range(lower + '\0', lower + '\1').stream())
+        .filter(spelling -> !spelling.equals(name))
+        .flatMap(spelling -> Stream.ofNullable(byName.get(spelling)))
+        .map(Slot::member)
+        .toList();
+  }
+
+  private static String spellingKey(String name) {
+    return Names.lowerCase(name) + '\0' + name;
   }
 
   /** Another member may have taken the address over. */

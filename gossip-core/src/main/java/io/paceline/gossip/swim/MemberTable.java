@@ -100,6 +100,11 @@ final class MemberTable {
     return memberOf(index.byName.get(name));
   }
 
+  /** The members in any state whose names differ from this one, but only in case. */
+  List<SwimMember> namesakes(String name) {
+    return index.namesakes(name);
+  }
+
   /** Whether a member of that name is known and alive or suspect. */
   boolean isUp(String name) {
     SwimMember member = get(name);

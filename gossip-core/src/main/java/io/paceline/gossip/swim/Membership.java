@@ -112,12 +112,15 @@ final class Membership {
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
     boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
+    SwimMember namesake = namesakeOf(alive);
     if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
       core.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
     } else if (core.isLocal(alive.node()) && !elsewhere) {
       onAliveAboutLocal(nowNanos, alive);
     } else if (!core.admission.admits(alive)) { // it can change nothing, not even cause a conflict
       core.counters.increment(SwimCounter.CLAIMS_REFUSED);
+    } else if (namesake != null && !core.isLocal(alive.node())) {
+      onAliveElsewhere(nowNanos, namesake, alive);
     } else if (joins && unverified.acceptsForwarded(nowNanos, sender, alive)) {
       onConfirmed(nowNanos, alive);
     } else {
@@ -313,7 +316,23 @@ final class Membership {
   /*
    * Either the member has moved, or two processes have one name. A ping to the old address tells.
    * If the name is the local member's, LocalNameConflict decides.
+   *
+   * "N1" and "n1" are one name in DNS, so between two Paceline members they conflict in the same
+   * way. A Serf agent would never give up its name for that reason. It is admitted beside its
+   * namesake, and the catalog decides which of them has the name in DNS (ADR 120).
    */
+
+  /** The living member that a claim conflicts with because their names differ only in case. */
+  private @Nullable SwimMember namesakeOf(Alive alive) {
+    for (SwimMember other : core.table.namesakes(alive.node())) {
+      if (other.state().isUp()
+          && core.delegate.ignoresCaseOfNames(other.meta())
+          && core.delegate.ignoresCaseOfNames(alive.meta())) {
+        return other;
+      }
+    }
+    return null;
+  }
 
   private void onAliveElsewhere(long nowNanos, SwimMember known, Alive alive) {
     if (core.isLocal(known.name())) {
@@ -336,7 +355,7 @@ final class Membership {
   }
 
   private void onOldAddressPinged(long nowNanos, SwimMember pinged, Alive alive, boolean acked) {
-    SwimMember known = core.table.get(alive.node());
+    SwimMember known = core.table.get(pinged.name());
     if (acked) {
       if (known != null && known.state().isUp()) {
         core.counters.increment(SwimCounter.CONFLICTS);

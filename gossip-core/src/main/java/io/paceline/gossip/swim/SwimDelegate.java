@@ -70,6 +70,14 @@ public interface SwimDelegate {
     return false;
   }
 
+  /**
+   * Whether a member with these encoded tags takes names that differ only in case for the same
+   * name, and so stops if it loses its name to another spelling. memberlist does not.
+   */
+  default boolean ignoresCaseOfNames(Bytes meta) {
+    return false;
+  }
+
   /** Whether a member holds and accepts watches, and understands crash reports. */
   default boolean supportsWatches(SwimMember member) {
     return false;

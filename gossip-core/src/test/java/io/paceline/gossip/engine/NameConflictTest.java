@@ -2,6 +2,7 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.EngineNet.Node;
 import io.paceline.gossip.message.PeerAddress;
@@ -9,6 +10,8 @@ import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two processes with one name: exactly one of them keeps it, within 30 seconds. */
 class NameConflictTest {
@@ -148,5 +151,56 @@ class NameConflictTest {
     net.until(() -> winner(second).isPresent() && winner(third).isPresent(), SECONDS_MAX);
     net.crash(third);
     endOf(second, member);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n, N", "N, n", "Nn, nN"})
+  void a_member_keeps_its_name_against_another_case_and_no_peer_admits_that(
+      String name, String spelling) {
+    Node a = net.start("a");
+    Node member = net.startAt("one", name, "a");
+    net.run(10);
+
+    Node second = net.startAt("two", spelling, "a");
+    endOf(second, member);
+
+    assertThat(a.sees(spelling)).isNull();
+    assertThat(member.sees(spelling)).isNull();
+    assertThat(a.engine.catalog().node(spelling).map(NodeEntry::name)).contains(name);
+  }
+
+  @Test
+  void when_two_clusters_merge_all_members_end_with_the_same_spelling_of_a_name() {
+    Node a = net.start("a");
+    Node one = net.startAt("one", "n", "a");
+    Node b = net.start("b");
+    Node two = net.startAt("two", "N", "b");
+    net.run(10);
+
+    a.command(new Command.Join(List.of("b")));
+    net.until(() -> winner(one).isPresent() || winner(two).isPresent(), 10 * SECONDS_MAX);
+    Node loser = winner(one).isPresent() ? one : two;
+    Node winner = loser == one ? two : one;
+    endOf(loser, winner);
+
+    for (Node each : List.of(a, b, winner)) {
+      assertThat(each.sees(winner.name)).isEqualTo(MemberStatus.ALIVE);
+      assertThat(each.engine.catalog().node("n").map(NodeEntry::name)).contains(winner.name);
+    }
+  }
+
+  @Test
+  void a_process_that_is_restarted_with_its_name_in_another_case_becomes_a_member() {
+    Node a = net.start("a");
+    Node before = net.startAt("one", "N", "a");
+    net.run(10);
+
+    net.crash(before);
+    Node after = net.startAt("one", "n", "a");
+    net.run(SECONDS_MAX);
+
+    assertThat(winner(after)).isEmpty();
+    assertThat(a.sees("n")).isEqualTo(MemberStatus.ALIVE);
+    assertThat(a.engine.catalog().node("N").map(NodeEntry::name)).contains("n");
   }
 }

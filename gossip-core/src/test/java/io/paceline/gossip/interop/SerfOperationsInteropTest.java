@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
@@ -317,6 +318,21 @@ final class SerfOperationsInteropTest {
     agent.awaitStatus("node", "alive");
     MixedCluster.awaitStatus(node, "agent", MemberStatus.ALIVE);
     assertThat(agent.member("node").orElseThrow().address()).isEqualTo(MixedCluster.seed(node));
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void a_serf_agent_with_a_members_name_in_another_case_joins_but_does_not_take_its_node()
+      throws IOException {
+    SerfAgent namesake = agent("NODE");
+    namesake.join(MixedCluster.seed(node));
+
+    MixedCluster.awaitStatus(node, "NODE", MemberStatus.ALIVE);
+    namesake.awaitStatus("node", "alive");
+    assertThat(node.catalog().snapshot().node("NODE").map(NodeEntry::name)).contains("node");
+    namesake.runSuccessfully("leave");
+    MixedCluster.awaitStatus(node, "NODE", MemberStatus.LEFT);
+    assertThat(node.catalog().snapshot().node("NODE").map(NodeEntry::name)).contains("node");
   }
 
   private record NameLost(BlockingQueue<String> lost) implements MembershipListener {

@@ -92,6 +92,37 @@ class ExternalNodesTest {
   }
 
   @Test
+  void names_of_external_nodes_that_differ_only_in_case_are_one_node() {
+    node("n3").register(db("RDS", "db", 3));
+    node("n2").register(db("rds", "db", 2));
+    cluster.runFor(SETTLED);
+    for (Node each : cluster.running()) {
+      assertThat(each.shown()).containsExactly("db/rds/db:2");
+      assertThat(each.snapshot().node("RDS").map(NodeEntry::address)).contains("10.0.0.2");
+    }
+
+    node("n2").deregister("db");
+    cluster.runFor(SETTLED);
+    for (Node each : cluster.running()) {
+      assertThat(each.shown()).containsExactly("db/RDS/db:3");
+      assertThat(each.snapshot().node("rds").map(NodeEntry::address)).contains("10.0.0.3");
+    }
+  }
+
+  @Test
+  void an_external_node_with_the_name_of_a_member_in_another_case_is_hidden() {
+    Optional<NodeEntry> member = node("n2").snapshot().node("n3");
+    node("n1").register(db("N3", "N3/db", 1));
+    cluster.runFor(SETTLED);
+
+    assertThat(node("n2").shown()).isEmpty();
+    assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
+
+    node("n2").catalog.onMemberDown(cluster.now, "n3");
+    assertThat(node("n2").shown()).containsExactly("db/N3/N3/db:1");
+  }
+
+  @Test
   void an_external_node_with_the_name_of_a_member_is_hidden() {
     Optional<NodeEntry> member = node("n2").snapshot().node("n3");
     node("n1").register(db("n3", "n3/db", 1));

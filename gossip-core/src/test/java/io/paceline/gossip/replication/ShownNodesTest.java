@@ -3,9 +3,11 @@ package io.paceline.gossip.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.testing.Promise;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -15,13 +17,18 @@ class ShownNodesTest {
 
   @Test
   @Promise("G8")
-  void an_external_node_in_another_case_neither_replaces_nor_removes_a_member() {
-    put("web");
-    put("WEB");
+  void a_paceline_member_is_shown_before_a_serf_agent_whichever_came_first() {
+    NodeEntry paceline =
+        NodeEntry.builder("web", "10.0.0.2", "dc1")
+            .meta(Map.of(MemberNode.PROTOCOL_TAG, "1"))
+            .build();
+
+    put("Web");
+    nodes.put(paceline);
     assertThat(shown()).containsExactly("web");
 
-    nodes.remove("WEB");
-    nodes.remove("WEB");
+    nodes.remove("Web");
+    put("Web");
     assertThat(shown()).containsExactly("web");
   }
 

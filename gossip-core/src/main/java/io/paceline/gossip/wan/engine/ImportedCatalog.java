@@ -352,8 +352,8 @@ final class ImportedCatalog {
       builder.put(isOld(one.freshness) ? entry.asStale() : entry);
       builder.putNode(entry.node());
       shownByNode
-          .computeIfAbsent(entry.node().name(), node -> new HashSet<>())
-          .add(List.of(topic.service(), entry.instance().id()));
+          .computeIfAbsent(Names.lowerCase(entry.node().name()), node -> new HashSet<>())
+          .add(List.of(topic.service(), entry.node().name(), entry.instance().id()));
       return true;
     } catch (WireFormatException e) {
       state.problem(
@@ -365,9 +365,9 @@ final class ImportedCatalog {
 
   private void hide(String service, String node, String id) {
     builder.remove(service, node, id);
-    Set<List<String>> instances = shownByNode.get(node);
-    if (instances != null && instances.remove(List.of(service, id)) && instances.isEmpty()) {
-      shownByNode.remove(node);
+    Set<List<String>> instances = shownByNode.get(Names.lowerCase(node));
+    if (instances != null && instances.remove(List.of(service, node, id)) && instances.isEmpty()) {
+      shownByNode.remove(Names.lowerCase(node));
       builder.removeNode(node);
     }
   }

@@ -25,6 +25,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -149,8 +151,8 @@ public final class CatalogRead {
   /** A node that matches the parameters. The agent's name also stands for its node in Consul. */
   public Optional<NodeEntry> node(String name) {
     Stream<NodeEntry> own =
-        name.equals(agent.name()) && !isRemote()
-            ? catalog.nodes().stream().filter(node -> MemberNode.isOf(name, node))
+        Names.equal(name, agent.name()) && !isRemote()
+            ? catalog.nodes().stream().filter(node -> MemberNode.isOf(agent.name(), node))
             : Stream.empty();
     return catalog.node(name).or(own::findFirst).filter(this::admits);
   }
@@ -219,7 +221,8 @@ public final class CatalogRead {
    * The instances of the services that {@code ?service=} names; without it all that are registered.
    */
   List<ServiceEntry> named() {
-    List<String> wanted = call.parameters("service");
+    Set<String> wanted = new TreeSet<>(Names.ORDER);
+    wanted.addAll(call.parameters("service"));
     return wanted.isEmpty()
         ? everything().stream().filter(entry -> !MemberNode.isDerived(entry)).toList()
         : everything().stream().filter(one -> wanted.contains(one.instance().service())).toList();

@@ -143,7 +143,7 @@ public final class CatalogWriteApi {
         : change(call, draft -> draft.deregister(service));
   }
 
-  /** The name of a node that this agent may write, as the catalog spells it. */
+  /** The name of a node that this agent may write, as its records spell it. */
   private String writableNode(HttpCall call, String datacenter, String name) {
     Datacenters.requireLocal(call, agent);
     Datacenters.requireLocal(datacenter, agent);
@@ -158,15 +158,15 @@ public final class CatalogWriteApi {
           CONFLICT,
           "node \"" + name + "\" is another member; send the request to the agent of that node");
     }
-    Optional<String> known = agent.ownedNodes().node(name).map(NodeEntry::name);
-    if (known.isPresent() && !hasExternal(known.get())) {
+    Optional<String> own = ownExternal(name);
+    if (own.isEmpty() && agent.ownedNodes().node(name).isPresent()) {
       throw new HttpProblem(
           CONFLICT,
           "node \""
               + name
               + "\" was not registered by this agent; send the request to the one that did");
     }
-    return known.orElse(name);
+    return own.orElse(name);
   }
 
   private CompletionStage<HttpReply> change(HttpCall call, Consumer<RegistryDraft> change) {
@@ -180,8 +180,13 @@ public final class CatalogWriteApi {
 
   // External nodes.
 
-  private boolean hasExternal(String node) {
-    return agent.registry().registrations().stream().anyMatch(service -> isOn(node, service));
+  /** The spelling of an external node that was registered here. */
+  private Optional<String> ownExternal(String node) {
+    return agent.registry().registrations().stream()
+        .flatMap(service -> service.externalNode().stream())
+        .map(NodeEntry::name)
+        .filter(name -> Names.equal(name, node))
+        .findFirst();
   }
 
   private static boolean isOn(String node, ServiceInstance service) {

@@ -43,6 +43,14 @@ class CatalogReadTest {
         .containsExactly("srv1", "n3", "n1", "n2");
   }
 
+  @Test
+  void the_service_parameter_ignores_case() {
+    var named = Map.of("service", List.of("WEB"));
+    HttpCall call = HttpCall.of("GET", "/v1/paceline/services", "", named, Bytes.EMPTY);
+
+    assertThat(new CatalogRead(call, agent.local).named()).hasSize(4);
+  }
+
   private List<String> web(Map<String, List<String>> parameters) {
     HttpCall call = HttpCall.of("GET", "/v1/health/service/web", "web", parameters, Bytes.EMPTY);
     return new CatalogRead(call, agent.local)
