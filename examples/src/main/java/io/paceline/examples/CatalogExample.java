@@ -107,12 +107,6 @@ public final class CatalogExample {
 
     billing.choose().ifPresent(CatalogExample::call);
     // endregion
-
-    // region keep
-    ServiceChooser patient =
-        node.catalog().chooser("billing").lastKnownGood(50, Duration.ofMinutes(2)).build();
-    System.out.println("the oldest entry vanished " + patient.lastKnownGoodAge() + " ago");
-    // endregion
   }
 
   private static void call(Chosen chosen) {

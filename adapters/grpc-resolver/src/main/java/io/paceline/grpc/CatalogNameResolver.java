@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * is called in the channel's synchronization context, which also guards the second group of fields.
  */
 final class CatalogNameResolver extends NameResolver {
-  /** How often last-known-good instances are checked for expiry. */
-  private static final long LAST_KNOWN_GOOD_MILLIS = 1_000;
-
   private final String service;
   private final ServiceCatalog catalog;
   private final ServiceChooser chooser;
@@ -130,12 +127,10 @@ final class CatalogNameResolver extends NameResolver {
     List<EquivalentAddressGroup> groups = AddressGroups.of(selection);
     StatusOr<List<EquivalentAddressGroup>> answer =
         groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
-    boolean retains = !chooser.lastKnownGoodAge().isZero();
-    scheduling.channel().executeLater(() -> notifyListener(selection, answer, retains));
+    scheduling.channel().executeLater(() -> notifyListener(selection, answer));
   }
 
-  private void notifyListener(
-      Selection selection, StatusOr<List<EquivalentAddressGroup>> answer, boolean retains) {
+  private void notifyListener(Selection selection, StatusOr<List<EquivalentAddressGroup>> answer) {
     if (shutdown || listener == null) {
       return;
     }
@@ -149,7 +144,7 @@ final class CatalogNameResolver extends NameResolver {
             .setAttributes(attributes)
             .setServiceConfig(serviceConfig)
             .build());
-    scheduleRefresh(selection.validUntil(), retains);
+    scheduleRefresh(selection.validUntil());
   }
 
   private Status unavailable(Selection selection) {
@@ -159,19 +154,13 @@ final class CatalogNameResolver extends NameResolver {
             : "could not resolve the address of any instance of " + service);
   }
 
-  private void scheduleRefresh(Optional<Instant> validUntil, boolean retains) {
+  private void scheduleRefresh(Optional<Instant> validUntil) {
     if (nextRefresh != null) {
       nextRefresh.cancel(false);
       nextRefresh = null;
     }
-    long millis = Long.MAX_VALUE;
     if (validUntil.isPresent()) {
-      millis = Math.max(1, validUntil.get().toEpochMilli() - System.currentTimeMillis());
-    }
-    if (retains) {
-      millis = Math.min(millis, LAST_KNOWN_GOOD_MILLIS);
-    }
-    if (millis != Long.MAX_VALUE) {
+      long millis = Math.max(1, validUntil.get().toEpochMilli() - System.currentTimeMillis());
       nextRefresh = scheduling.timer().schedule(this::refresh, millis, TimeUnit.MILLISECONDS);
     }
   }

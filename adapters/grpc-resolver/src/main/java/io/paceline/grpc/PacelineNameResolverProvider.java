@@ -66,7 +66,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
    * Uses a custom selection of instances.
    *
    * @param catalog a node's services, or another catalog
-   * @param choosers sets up the chooser of a service: zone, tags, health, last known good, strategy
+   * @param choosers sets up the chooser of a service: zone, tags, health, strategy
    */
   public PacelineNameResolverProvider(
       ServiceCatalog catalog, Function<String, ServiceChooser.Builder> choosers) {

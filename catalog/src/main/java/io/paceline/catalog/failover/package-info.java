@@ -1,7 +1,4 @@
-/**
- * Supplies instances when local ones fail: from linked datacenters, or the last known good ones.
- * Not API.
- */
+/** Supplies instances from linked datacenters when the local ones fail. Not API. */
 @NullMarked
 package io.paceline.catalog.failover;
 

@@ -13,7 +13,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.LastKnownGood;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import io.paceline.catalog.snapshot.MemberNode;
 import java.time.Duration;
@@ -137,7 +136,6 @@ public final class ServiceChooser {
   private final String service;
   private final Builder settings;
   private final Strategy strategy;
-  private final @Nullable LastKnownGood lastKnownGood;
   private final RetryBudget retryBudget;
   private final AtomicLong ejectionChanges = new AtomicLong();
 
@@ -149,9 +147,6 @@ public final class ServiceChooser {
     this.service = settings.service;
     this.settings = settings.copy();
     this.strategy = settings.strategy;
-    LastKnownGood.Policy keep = settings.keep;
-    this.lastKnownGood =
-        keep == null ? null : new LastKnownGood(service, keep, settings.left, settings.nanoTime);
     this.retryBudget = new RetryBudget(service, settings.nanoTime.getAsLong());
     catalog.load(service);
   }
@@ -258,12 +253,6 @@ public final class ServiceChooser {
         && !now.observed.isEjected(entry);
   }
 
-  /** How long the oldest last-known-good instance has been retained; zero if there is none. */
-  public Duration lastKnownGoodAge() {
-    state();
-    return lastKnownGood == null ? Duration.ZERO : lastKnownGood.age();
-  }
-
   CallAttempt begin(Chosen chosen) {
     long now = settings.nanoTime.getAsLong();
     retryBudget.deposit(now);
@@ -311,8 +300,7 @@ public final class ServiceChooser {
   private State state() {
     catalog.load(service); // a source stops following a service that is not asked for
     CatalogSnapshot snapshot = catalog.snapshot();
-    ServiceView local =
-        lastKnownGood == null ? snapshot.service(service) : lastKnownGood.view(snapshot);
+    ServiceView local = snapshot.service(service);
     boolean alone = snapshot.remotes().isEmpty() && snapshot.remotesFreshness().isCurrent();
     Routed route = alone ? null : route(snapshot);
     Origin remote = route == null ? null : route.remote;
@@ -441,8 +429,6 @@ public final class ServiceChooser {
     private String caller = "";
     private String zone = "";
     private RoundTrips roundTrips = RoundTrips.UNKNOWN;
-    private LastKnownGood.@Nullable Policy keep;
-    private Predicate<String> left = node -> false;
     private InstantSource clock = InstantSource.system();
     private LongSupplier nanoTime = System::nanoTime;
 
@@ -459,8 +445,6 @@ public final class ServiceChooser {
       copy.caller = caller;
       copy.zone = zone;
       copy.roundTrips = roundTrips;
-      copy.keep = keep;
-      copy.left = left;
       copy.clock = clock;
       copy.nanoTime = nanoTime;
       return copy;
@@ -519,32 +503,13 @@ public final class ServiceChooser {
       return this;
     }
 
-    /**
-     * Keeps using instances of failed nodes for a limited time, because a partition can make many
-     * running nodes appear dead. Deregistered instances are never kept. Off by default.
-     *
-     * @param floorPercent they are kept while the service is below this percentage of its largest
-     *     recent size, 1 to 100
-     * @param hold how long an instance is kept, and the window for the recent size; positive
-     */
-    public Builder lastKnownGood(int floorPercent, Duration hold) {
-      keep = new LastKnownGood.Policy(floorPercent, hold);
-      return this;
-    }
-
-    /** Whether a node is known to have left gracefully, for {@link #lastKnownGood}. */
-    public Builder left(Predicate<String> value) {
-      left = requireNonNull(value, "left");
-      return this;
-    }
-
     /** The wall clock, for drain and warm-up. */
     public Builder clock(InstantSource value) {
       clock = requireNonNull(value, "clock");
       return this;
     }
 
-    /** The clock for ejections and ages: {@link System#nanoTime} by default. */
+    /** The clock for ejections: {@link System#nanoTime} by default. */
     public Builder nanoTime(LongSupplier value) {
       nanoTime = requireNonNull(value, "nanoTime");
       return this;

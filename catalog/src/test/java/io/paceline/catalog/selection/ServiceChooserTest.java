@@ -374,25 +374,6 @@ class ServiceChooserTest {
     assertThat(chooser.choose("order-43")).isPresent();
   }
 
-  @Test
-  void instances_that_vanished_without_proof_are_chosen_if_too_little_is_left_and_age() {
-    for (int i = 0; i < 4; i++) {
-      catalog.put(on("n" + i));
-    }
-    ServiceChooser chooser = chooser().lastKnownGood(50, Duration.ofMinutes(5)).build();
-    assertThat(chooser.choose()).isPresent();
-    for (int i = 0; i < 4; i++) {
-      catalog.fail("n" + i);
-    }
-    assertThat(chooser.selection().size()).isEqualTo(2);
-    pass(Duration.ofMinutes(1));
-    assertThat(chooser.choose()).isPresent();
-    assertThat(chooser.lastKnownGoodAge()).isEqualTo(Duration.ofMinutes(1));
-    pass(Duration.ofMinutes(5));
-    assertThat(chooser.choose()).isEmpty();
-    assertThat(chooser.lastKnownGoodAge()).isZero();
-  }
-
   private ServiceChooser chooserOf(String... nodes) {
     for (String node : nodes) {
       catalog.put(on(node));

@@ -14,8 +14,8 @@ import io.paceline.catalog.selection.ServiceChooser;
  */
 public interface GossipCatalog extends ServiceCatalog, ServiceRegistry {
   /**
-   * A builder for a chooser of a service's instances. It is preconfigured with the nodes that left
-   * gracefully, the {@link #roundTrips}, and this node's name for subsetting large services.
+   * A builder for a chooser of a service's instances. It is preconfigured with the {@link
+   * #roundTrips}, and with this node's name for subsetting large services.
    */
   ServiceChooser.Builder chooser(String service);
 

@@ -143,7 +143,6 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   public ServiceChooser.Builder chooser(String service) {
     return ServiceChooser.builder(this, service)
         .caller(nodeName)
-        .left(this::hasLeft)
         .roundTrips(roundTrips());
   }
 
@@ -155,12 +154,6 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   @Override
   public RoundTrips roundTrips(String member) {
     return roundTrips.from(member);
-  }
-
-  private boolean hasLeft(String node) {
-    return Members.find(events.state().members(), node)
-        .filter(member -> member.status() == MemberStatus.LEFT)
-        .isPresent();
   }
 
   // Registering.
