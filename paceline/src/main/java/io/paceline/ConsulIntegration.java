@@ -129,7 +129,7 @@ public final class ConsulIntegration {
       return;
     }
     AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
-    parts.<AutoCloseable>add(own::shutdown); // only leave() deregisters
+    parts.<AutoCloseable>add(own::abort); // only leave() deregisters
     registration = Optional.of(own);
     parts.add(
         members.catalog().watchAll(changed -> own.moveTo(address.get()))); // it lists the node

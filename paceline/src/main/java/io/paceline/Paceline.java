@@ -58,9 +58,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>It starts in two steps. {@link Builder#prepare} binds the ports and only reads. {@link #start}
- * then shows the member on the link, in Consul and to its peers. So a process that cannot start
- * leaves nothing behind. It is closed when the JVM exits.
+ * <p>It starts in two steps. {@link Builder#prepare} binds the ports and only reads. {@link
+ * #activate} then shows the member on the link, in Consul and to its peers. So a process that
+ * cannot start leaves nothing behind. It is closed when the JVM exits.
  *
  * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
  * not keep the JVM alive. After {@link #close}, they have ended, and lookups and registrations
@@ -95,7 +95,7 @@ public final class Paceline implements AutoCloseable {
   private final Map<String, ServiceChooser> choosers = new ConcurrentHashMap<>();
 
   private volatile Optional<MdnsBridge> mdns = Optional.empty();
-  private boolean startable = true; // guarded by this
+  private boolean canActivate = true; // guarded by this
 
   private Paceline(Settings.Resolved settings, boolean leavesAtExit) throws IOException {
     datacenter = settings.datacenter();
@@ -123,7 +123,7 @@ public final class Paceline implements AutoCloseable {
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException | LinkageError e) {
       parts.close();
-      node.ifPresent(GossipNode::shutdown);
+      node.ifPresent(GossipNode::abort);
       SharedThreads.awaitAllIfUnused();
       throw e;
     }
@@ -178,18 +178,19 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * The second step after {@link Builder#prepare}: starts multicast DNS, registers in Consul and
-   * joins the seeds. It waits for none of them. If it fails, everything is shut down.
+   * Makes a {@linkplain Builder#prepare prepared} member visible: it starts multicast DNS,
+   * registers in Consul and joins the seeds, without waiting for any of them. {@link Builder#start}
+   * includes this step. If it fails, the member is {@linkplain #abort aborted}.
    *
-   * @throws IllegalStateException if it is started or closed already, or if the JVM is exiting and
+   * @throws IllegalStateException if it is active or closed already, or if the JVM is exiting and
    *     {@link Builder#shutdownHook} is on
    */
-  public synchronized void start() {
-    if (!startable) {
+  public synchronized void activate() {
+    if (!canActivate) {
       throw new IllegalStateException(
-          "could not start " + name() + ": it is already started or closed");
+          "could not activate " + name() + ": it is already active or closed");
     }
-    startable = false;
+    canActivate = false;
     try {
       shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
       mdns = mdnsConfig.map(this::startMdns);
@@ -199,7 +200,7 @@ public final class Paceline implements AutoCloseable {
       consul.ifPresent(ConsulIntegration::register);
       node.ifPresent(GossipNode::startGossip);
     } catch (RuntimeException e) {
-      shutdown();
+      abort();
       throw e;
     }
   }
@@ -341,16 +342,16 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Stops everything without a leave; it blocks until the threads have ended. Unless {@link #leave}
-   * came first, peers take it for a crash, and the registrations stay in Consul until they report
-   * it. Idempotent.
+   * Stops abruptly, without draining or leaving, and blocks until the threads have ended. Unless
+   * {@link #leave} came first, peers treat this as a crash, and the registrations stay in Consul
+   * until peers report the failure. For an orderly stop, use {@link #close}. Idempotent.
    */
-  public void shutdown() {
+  public void abort() {
     Interrupts.setAside(
         () -> {
           closeServers();
           parts.close();
-          node.ifPresent(GossipNode::shutdown);
+          node.ifPresent(GossipNode::abort);
           release();
         });
   }
@@ -373,7 +374,7 @@ public final class Paceline implements AutoCloseable {
 
   private void closeServers() {
     synchronized (this) {
-      startable = false;
+      canActivate = false;
     }
     consul.ifPresent(ConsulIntegration::keepRegistrations);
     servers.close();
@@ -612,7 +613,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Binds the ports, but shows nothing to peers or Consul until {@link Paceline#start}. In
+     * Binds the ports, but shows nothing to peers or Consul until {@link Paceline#activate}. In
      * between, a process can start other servers that may fail. It blocks and fails as {@link
      * #start} does.
      */
@@ -631,7 +632,7 @@ public final class Paceline implements AutoCloseable {
      */
     public Paceline start() throws IOException {
       Paceline paceline = prepare();
-      paceline.start();
+      paceline.activate();
       return paceline;
     }
   }

@@ -162,7 +162,7 @@ class EntryPointTest {
         List.of(member(), member().consul("127.0.0.1:1"), consulAlone())) {
       Paceline paceline = builder.start();
       ServiceChooser web = paceline.service("web");
-      paceline.shutdown();
+      paceline.abort();
       assertThatIllegalStateException().isThrownBy(() -> paceline.catalog().lookup("web"));
       assertThatIllegalStateException().isThrownBy(web::choose);
       assertThatIllegalStateException().isThrownBy(() -> paceline.register("web", 80));

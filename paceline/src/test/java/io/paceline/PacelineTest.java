@@ -61,7 +61,7 @@ class PacelineTest {
     try (Paceline a = member(gossip("a")).start()) {
       try (Paceline b = member(gossip("b").seeds(address(a))).mdns(noLink).prepare()) {
         assertThat(b.catalog().lookup("ipp").freshness().reason()).contains("imports of b");
-        b.start();
+        b.activate();
         b.node().setTags(Map.of("role", "browser")).join();
         eventually(
             () ->
@@ -112,7 +112,7 @@ class PacelineTest {
     try (Paceline a = member(gossip("a")).start();
         Paceline b = member(gossip("b").seeds(address(a))).start()) {
       eventually(() -> a.node().member("b").isPresent());
-      b.shutdown();
+      b.abort();
       eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.FAILED);
     }
   }
@@ -126,14 +126,14 @@ class PacelineTest {
       assertThat(a.node().member("b")).isEmpty();
       assertThat(consul.registration()).isEmpty();
 
-      b.start();
+      b.activate();
       assertThat(consul.registration()).isPresent();
       eventually(() -> a.node().member("b").isPresent());
       assertThat(a.node().member("b").orElseThrow().tags())
           .containsEntry("dc", "dc1")
           .containsEntry(ClusterMember.ACCESS_TAG, "dc1");
-      assertThatIllegalStateException().isThrownBy(b::start);
-      b.shutdown(); // a leave would wait for Consul
+      assertThatIllegalStateException().isThrownBy(b::activate);
+      b.abort(); // a leave would wait for Consul
     }
   }
 
@@ -156,7 +156,7 @@ class PacelineTest {
   void closed_member_cannot_be_started() throws IOException {
     Paceline prepared = member(gossip("a")).prepare();
     prepared.close();
-    assertThatIllegalStateException().isThrownBy(prepared::start);
+    assertThatIllegalStateException().isThrownBy(prepared::activate);
   }
 
   @Test

@@ -295,7 +295,7 @@ public final class AgentlessRegistration implements AutoCloseable {
    */
   public void onInterrupt() {
     if (config.skipLeaveOnInterrupt()) {
-      shutdown();
+      abort();
     } else {
       close();
     }
@@ -356,7 +356,7 @@ public final class AgentlessRegistration implements AutoCloseable {
    * Stops without deregistering. The catalog is unchanged until the failure is detected. A later
    * {@link #close} does nothing.
    */
-  public void shutdown() {
+  public void abort() {
     stop();
   }
 

@@ -68,7 +68,7 @@ final class AgentlessRegistrationTest {
 
   @AfterEach
   void close() {
-    registration.shutdown();
+    registration.abort();
   }
 
   private void register(String id) throws Exception {
@@ -119,7 +119,7 @@ final class AgentlessRegistrationTest {
     try {
       chained.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } finally {
-      late.shutdown();
+      late.abort();
     }
     assertThat(consul.services("paceline-web-2")).containsExactly("a", "b", "c");
   }
@@ -152,10 +152,10 @@ final class AgentlessRegistrationTest {
   }
 
   @Test
-  void shutdown_keeps_the_node_even_if_close_follows() throws Exception {
+  void abort_keeps_the_node_even_if_close_follows() throws Exception {
     try (registration) {
       register("a");
-      registration.shutdown();
+      registration.abort();
     }
     assertThat(consul.hasNode("paceline-web-1")).isTrue();
   }

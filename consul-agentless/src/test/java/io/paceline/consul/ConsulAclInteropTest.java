@@ -127,7 +127,7 @@ final class ConsulAclInteropTest {
     try (ConsulServers own = servers("own-dead");
         AgentlessRegistration registration = start(own, "dead")) {
       register(registration, "d1");
-      registration.shutdown();
+      registration.abort();
     }
     allow("stranger", String.format(OWN, "stranger"));
     try (ConsulServers strangers = servers("stranger");

@@ -208,7 +208,7 @@ class ConsulInteropTest {
   void dead_member_is_turned_critical_and_removed_only_as_it_was_read() throws Exception {
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
       get(registration.register(service("a")));
-      registration.shutdown();
+      registration.abort();
     }
     FencedWrites first = peerRecord();
     first.turnCritical();
@@ -216,7 +216,7 @@ class ConsulInteropTest {
 
     try (AgentlessRegistration back = AgentlessRegistration.start(servers, config())) {
       get(back.register(service("a")));
-      back.shutdown();
+      back.abort();
     }
     ConsulException late = catchThrowableOfType(ConsulException.class, () -> first.remove());
     assertThat(late.kind()).isEqualTo(Kind.CONFLICT);
@@ -231,7 +231,7 @@ class ConsulInteropTest {
         get(registration.register(service("a")));
         assertThat(registration.state().incarnation()).isEqualTo(i);
         assertThat(consul.status(node(), liveness())).isEqualTo("passing");
-        registration.shutdown();
+        registration.abort();
       }
     }
     assertThat(LenientJson.array(consul.get("session", "node", node())).size()).isEqualTo(1);

@@ -54,7 +54,7 @@ final class ConsulLanInteropTest {
 
   @AfterEach
   void closeNodes() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   @AfterAll
@@ -103,7 +103,7 @@ final class ConsulLanInteropTest {
     String id = first.localMember().tags().get("id");
     int port = first.address().getPort();
 
-    first.shutdown(); // no leave, as kill -9 does
+    first.abort(); // no leave, as kill -9 does
     awaitStatus("lan-2", "critical");
     assertThat(row("lan-2")[2]).isEqualTo("failed");
 
@@ -140,7 +140,7 @@ final class ConsulLanInteropTest {
       assertThat(passing("pooled")).isEqualTo(1);
       assertThat(LenientJson.array(consul.get("session", "node", "lan-7"))).isEmpty();
 
-      node.shutdown();
+      node.abort();
       eventually(() -> passing("pooled") == 0);
       GossipNode back = joined(config("lan-7").bind("127.0.0.1", port));
       eventually(() -> passing("pooled") == 1);

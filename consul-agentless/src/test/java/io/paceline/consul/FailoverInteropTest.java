@@ -133,7 +133,7 @@ final class FailoverInteropTest {
       log.info(String.format(Locale.ROOT, "without quorum: %.1f requests/s", asked / 5.0));
       assertThat(asked).as("at most two a second and watch").isLessThan(2 * 5 * WATCHES);
       assertThat(waiting).isNotDone();
-      registration.shutdown(); // a leave needs a quorum
+      registration.abort(); // a leave needs a quorum
     }
   }
 

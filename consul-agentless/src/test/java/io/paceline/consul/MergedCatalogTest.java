@@ -84,7 +84,7 @@ final class MergedCatalogTest {
     }
     servers.close();
     server.close();
-    node.shutdown();
+    node.abort();
   }
 
   private CatalogSnapshot shown() {
@@ -248,7 +248,7 @@ final class MergedCatalogTest {
     try (GossipNode peer = join("peer", Map.of())) {
       awaitPorts("api", 80);
       if (crashes) {
-        peer.shutdown();
+        peer.abort();
       }
     }
     awaitPorts("api");
@@ -273,7 +273,7 @@ final class MergedCatalogTest {
       awaitPorts("api", 80);
       Objects.requireNonNull(merged)
           .watchLoaded(snapshot -> shown.add(snapshot.service("api")), Runnable::run);
-      peer.shutdown();
+      peer.abort();
     }
     await().until(() -> shown.stream().anyMatch(ServiceView::isEmpty));
     assertThat(shown.stream().filter(ServiceView::isEmpty).findFirst())

@@ -460,13 +460,13 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Announces that this member is about to {@link #shutdown} and to start again under its name.
-   * Peers do not probe it until it is back or the grace period has passed, so its services stay in
-   * the catalog. Serf and Consul members ignore the announcement. The future completes after three
+   * Announces that this member is about to {@link #abort} and to start again under its name. Peers
+   * do not probe it until it is back or the grace period has passed, so its services stay in the
+   * catalog. Serf and Consul members ignore the announcement. The future completes after three
    * gossip intervals, in which the node has passed the broadcast on.
    *
    * <p>It is for an {@linkplain GossipConfig#agent agent}. The services of any other node end with
-   * its process, so peers take its shutdown for a crash despite the announcement.
+   * its process, so peers take its stop for a crash despite the announcement.
    *
    * @param grace from one second to one minute
    * @throws IllegalArgumentException if it is not, or if the member's tags have no room for 14
@@ -486,7 +486,7 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Drains and leaves as {@link #leave} does, then calls {@link #shutdown}. It blocks for a few
+   * Drains and leaves as {@link #leave} does, then calls {@link #abort}. It blocks for a few
    * seconds if there are peers: until a new interrupt, and at most {@link
    * GossipConfig#leaveTimeout} for each of the two steps. After a leave, a restarted node needs
    * seeds to rejoin. Idempotent; listeners may call it.
@@ -498,7 +498,7 @@ public final class GossipNode implements AutoCloseable {
           if (gossiping && !config.leaveTimeout().isZero()) {
             leaveAndWait();
           }
-          shutdown();
+          abort();
         });
   }
 
@@ -508,7 +508,7 @@ public final class GossipNode implements AutoCloseable {
    * threads have ended when it returns, unless a join hook called it: then the node stops in the
    * background.
    */
-  public void shutdown() {
+  public void abort() {
     offLoop(
         () -> {
           addresses.close();
@@ -526,7 +526,7 @@ public final class GossipNode implements AutoCloseable {
     String reason = "the name \"" + config.name() + "\" belongs to the process at " + winner;
     LOG.error("{}: closing this node", reason);
     driver.stop(reason + "; this node is closed");
-    shutdown();
+    abort();
   }
 
   private void leaveAndWait() {

@@ -36,7 +36,7 @@ final class CatalogRestartsTest {
 
   @AfterEach
   void close() {
-    running.forEach(GossipNode::shutdown);
+    running.forEach(GossipNode::abort);
   }
 
   private static GossipNode start(int index, int port) throws IOException {
@@ -68,7 +68,7 @@ final class CatalogRestartsTest {
   private void restart(int index) throws IOException {
     GossipNode old = running.get(index);
     int port = old.address().getPort();
-    old.shutdown(); // without a leave
+    old.abort(); // without a leave
     wanted.get(index).clear();
     running.set(index, start(index, port));
     join(index);

@@ -43,7 +43,7 @@ final class ClusterSecurityTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   private static String seedOf(GossipNode node) {

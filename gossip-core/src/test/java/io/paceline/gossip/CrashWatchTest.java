@@ -20,8 +20,8 @@ class CrashWatchTest {
   private final LoopbackNodes nodes = new LoopbackNodes();
 
   @AfterEach
-  void shutdown() {
-    nodes.shutdown();
+  void abort() {
+    nodes.abort();
   }
 
   @Test
@@ -37,7 +37,7 @@ class CrashWatchTest {
         .atMost(PATIENCE)
         .until(() -> LoopbackNodes.swimCount(a, "watches_broken") == 0);
 
-    b.shutdown();
+    b.abort();
 
     awaitInstances(a, "web");
     assertThat(a.suspicionHistory("b").join())

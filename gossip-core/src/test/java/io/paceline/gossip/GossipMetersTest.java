@@ -37,7 +37,7 @@ final class GossipMetersTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   private static long metric(GossipNode node, String name, Map<String, String> tags) {
@@ -114,7 +114,7 @@ final class GossipMetersTest {
     assertThat(registry.get("paceline.gossip.faults").tag("node", "a").functionCounter().count())
         .isEqualTo(1);
 
-    a.shutdown();
+    a.abort();
     assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value())
         .as("after the end the last values stay")
         .isEqualTo(1);
@@ -162,7 +162,7 @@ final class GossipMetersTest {
     assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value())
         .isPositive();
 
-    far.shutdown();
+    far.abort();
     await()
         .untilAsserted(
             () -> {

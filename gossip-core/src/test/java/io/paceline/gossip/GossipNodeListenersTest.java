@@ -38,7 +38,7 @@ final class GossipNodeListenersTest {
 
   @AfterEach
   void close() {
-    nodes.shutdown();
+    nodes.abort();
     executor.shutdownNow();
   }
 

@@ -31,7 +31,7 @@ final class GossipNodeTest {
 
   @AfterEach
   void close() {
-    nodes.shutdown();
+    nodes.abort();
   }
 
   @Test
@@ -52,7 +52,7 @@ final class GossipNodeTest {
       throws IOException {
     GossipNode first = nodes.start(config("first"));
     GossipConfig.Builder seedConfig = config("seed").bind(first.address());
-    first.shutdown();
+    first.abort();
     GossipNode early = nodes.start(config("early").seeds(seedOf(first)));
 
     GossipNode seed = nodes.start(seedConfig);
@@ -63,9 +63,9 @@ final class GossipNodeTest {
   @Test
   void a_node_whose_seeds_list_only_its_own_address_is_a_cluster_of_one() throws IOException {
     GossipNode free = nodes.start(config("free"));
-    free.shutdown(); // its port is known, and free
+    free.abort(); // its port is known, and free
     GossipNode gone = nodes.start(config("gone"));
-    gone.shutdown();
+    gone.abort();
 
     GossipNode first = nodes.start(config("first").bind(free.address()).seeds(seedOf(free)));
     assertThat(first.catalog().ready()).succeedsWithin(PATIENCE);
@@ -77,10 +77,10 @@ final class GossipNodeTest {
   @Test
   void waiting_for_the_first_catalog_fails_when_the_node_closes() throws Exception {
     GossipNode gone = nodes.start(config("gone"));
-    gone.shutdown();
+    gone.abort();
     GossipNode node = nodes.start(config("node").seeds(seedOf(gone)));
     var before = node.catalog().ready();
-    node.shutdown();
+    node.abort();
     for (var ready : List.of(before, node.catalog().ready())) {
       assertThat(ready)
           .failsWithin(PATIENCE)
@@ -100,7 +100,7 @@ final class GossipNodeTest {
   @Test
   void a_join_that_reaches_no_seed_fails_and_names_the_seed() throws IOException {
     GossipNode gone = nodes.start(config("gone"));
-    gone.shutdown();
+    gone.abort();
     GossipNode a = nodes.start(config("a"));
 
     assertThatThrownBy(() -> a.join(List.of(seedOf(gone))).join())
@@ -111,7 +111,7 @@ final class GossipNodeTest {
   @Test
   void a_join_counts_the_seeds_that_were_reached() throws IOException {
     GossipNode gone = nodes.start(config("gone"));
-    gone.shutdown();
+    gone.abort();
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"));
 
@@ -164,7 +164,7 @@ final class GossipNodeTest {
     awaitInstances(a, "web", "b/web");
     awaitStatus(b, c, MemberStatus.ALIVE);
 
-    b.shutdown();
+    b.abort();
 
     awaitStatus(a, b, MemberStatus.FAILED);
     awaitStatus(c, b, MemberStatus.FAILED);
@@ -209,8 +209,8 @@ final class GossipNodeTest {
     GossipNode b = nodes.start(config("thread-b"), a);
     assertThat(threadsOf("thread-b")).isNotEmpty();
 
-    b.shutdown();
-    b.shutdown();
+    b.abort();
+    b.abort();
 
     assertThat(threadsOf("thread-b")).isEmpty();
     assertThatThrownBy(() -> b.leave().join()).hasCauseInstanceOf(IllegalStateException.class);

@@ -39,8 +39,8 @@ public final class LoopbackNodes {
     return node.address().getAddress().getHostAddress() + ":" + node.address().getPort();
   }
 
-  public void shutdown() {
-    nodes.forEach(GossipNode::shutdown);
+  public void abort() {
+    nodes.forEach(GossipNode::abort);
   }
 
   public static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {

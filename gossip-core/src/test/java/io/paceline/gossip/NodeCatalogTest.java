@@ -42,7 +42,7 @@ final class NodeCatalogTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   private GossipNode start(String name, Optional<Path> dataDirectory) throws IOException {
@@ -247,7 +247,7 @@ final class NodeCatalogTest {
   @Test
   void a_stopped_node_rejects_lookups_and_its_last_snapshot_denies_nothing() throws IOException {
     GossipNode node = start("a", Optional.empty());
-    node.shutdown();
+    node.abort();
     assertThatThrownBy(() -> node.catalog().lookup("web"))
         .isInstanceOf(IllegalStateException.class);
     assertThat(node.catalog().snapshot().service("web").freshness().isStale()).isTrue();
@@ -281,7 +281,7 @@ final class NodeCatalogTest {
     owner.catalog().register(warming.toBuilder().tags("v2").build()).join();
     assertThat(owner.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
         .isEqualTo(started);
-    owner.shutdown();
+    owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
     await().until(() -> !again.catalog().registrations().isEmpty());
     assertThat(again.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
@@ -300,7 +300,7 @@ final class NodeCatalogTest {
     owner.catalog().register(web(), List.of(ttl)).join();
     owner.catalog().report("web", "ttl", CheckResult.passing("fine")).join();
     assertThat(shown(owner).health()).isEqualTo(HealthStatus.PASSING);
-    owner.shutdown();
+    owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
     assertThat(shown(again).check("ttl").orElseThrow().output()).isEqualTo("fine");
     again.catalog().report("web", "ttl", CheckResult.warning("slow")).join();
@@ -317,7 +317,7 @@ final class NodeCatalogTest {
     GossipNode owner = start("owner", Optional.of(directory));
     owner.catalog().register(instance, List.of(check)).join();
     awaitPassing(owner);
-    owner.shutdown();
+    owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
     List<CheckReport> checks = shown(again).checks();
     assertThat(checks.get(0)).isEqualTo(noted);
@@ -364,7 +364,7 @@ final class NodeCatalogTest {
     owner.catalog().register(web(), List.of(check)).join();
     await().until(() -> !threads.isEmpty());
     assertThat(threads.get(0)).isEqualTo("paceline-threads-checks");
-    owner.shutdown();
+    owner.abort();
     assertThat(Thread.getAllStackTraces().keySet())
         .extracting(Thread::getName)
         .doesNotContain("paceline-threads-checks");

@@ -31,7 +31,7 @@ final class NodeContractTest {
 
   @AfterEach
   void stop() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   private static GossipConfig.Builder config(String name) {
@@ -71,10 +71,10 @@ final class NodeContractTest {
   }
 
   @Test
-  void shutdown_does_not_leave_and_a_later_close_does_not_wait() throws Exception {
+  void abort_does_not_leave_and_a_later_close_does_not_wait() throws Exception {
     GossipNode a = start(config("a"));
 
-    a.shutdown();
+    a.abort();
     a.close();
 
     assertThat(a.localMember().status()).isEqualTo(MemberStatus.ALIVE);
@@ -83,7 +83,7 @@ final class NodeContractTest {
   @Test
   void close_stops_an_unfinished_leave_at_the_timeout() throws Exception {
     GossipNode a = start(config("a").leaveTimeout(Duration.ofNanos(1)));
-    peerOf(a).shutdown();
+    peerOf(a).abort();
     CompletableFuture<Void> left = a.leave();
 
     a.close();
@@ -95,7 +95,7 @@ final class NodeContractTest {
   void close_before_start_gossip_keeps_the_stored_peers(@TempDir Path directory) throws Exception {
     GossipNode a = start(config("a").dataDirectory(directory));
     peerOf(a);
-    a.shutdown();
+    a.abort();
 
     GossipNode.bind(config("a").dataDirectory(directory).build()).close();
 

@@ -30,7 +30,7 @@ final class NodeDrainTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   private static GossipConfig.Builder config(String name) {

@@ -62,7 +62,7 @@ final class NodeOperationsTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
     executor.shutdownNow();
   }
 
@@ -203,7 +203,7 @@ final class NodeOperationsTest {
         a.query(QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build());
     a.coordinates().join(); // the engine has accepted the query
 
-    a.shutdown();
+    a.abort();
 
     assertThatThrownBy(() -> result.orTimeout(30, TimeUnit.SECONDS).join())
         .isInstanceOf(CompletionException.class)
@@ -243,7 +243,7 @@ final class NodeOperationsTest {
     GossipNode a = start(GossipConfig.lan("a").key(KEY));
     GossipNode b = start(GossipConfig.lan("b").key(KEY), a);
     awaitMembers(2, a, b);
-    b.shutdown();
+    b.abort();
 
     KeyringReport report = a.keyring().install(OTHER_KEY).join();
 
@@ -278,7 +278,7 @@ final class NodeOperationsTest {
     assertThatThrownBy(() -> a.forceLeave("absent-member", false).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("absent-member");
-    b.shutdown();
+    b.abort();
     await()
         .until(
             () ->
@@ -302,7 +302,7 @@ final class NodeOperationsTest {
         start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a); // only probes detect it
     awaitMembers(2, a, b);
     assertThat(a.suspicionHistory("b").join()).isEmpty();
-    b.shutdown();
+    b.abort();
     await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
 
     List<SuspicionEvent> why = a.suspicionHistory("b").join();

@@ -41,7 +41,7 @@ class BuiltInSeedsTest {
 
   @AfterEach
   void stop() {
-    members.forEach(Paceline::shutdown);
+    members.forEach(Paceline::abort);
   }
 
   private Paceline start(Paceline.Builder builder) throws IOException {

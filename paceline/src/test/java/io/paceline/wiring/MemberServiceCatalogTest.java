@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class MemberServiceCatalogTest {
   private static final String CONSUL = "/v1/health/service/consul?passing";
 
-  @AutoClose("shutdown")
+  @AutoClose("abort")
   private final GossipNode a = start("a");
 
   private final ServiceCatalog services = MemberServiceCatalog.of(a);

@@ -211,7 +211,7 @@ public final class TestCluster implements AutoCloseable {
             .gossip(gossip -> confine(gossip, label).seeds(seeds()));
     try {
       TestNode node = add(settings.apply(builder).prepare(), stub);
-      node.paceline().start(); // after the routing is set, so that no stream bypasses it
+      node.paceline().activate(); // after the routing is set, so that no stream bypasses it
       return node;
     } catch (IOException e) {
       throw new UncheckedIOException("could not start " + name, e);

@@ -57,7 +57,7 @@ public final class TestNode {
   public void crash() {
     closeStub();
     endPause(false);
-    paceline.shutdown();
+    paceline.abort();
   }
 
   /**

@@ -137,7 +137,8 @@ class TestClusterTest {
             """
             the cluster did not converge within 0 ms:
               shop sees orders as alive, but it is cut off from it
-              orders sees shop as alive, but it is cut off from it""");
+              orders sees shop as alive, but it is cut off from it\
+            """);
 
     orders.paceline().registry().deregister("old").join();
     orders.paceline().register(ServiceInstance.builder("web").port(8080).build());
@@ -215,7 +216,7 @@ class TestClusterTest {
         assertThat(application.catalog().lookup("orders").isAbsent()).isTrue();
       }
     } finally {
-      application.shutdown();
+      application.abort();
     }
   }
 

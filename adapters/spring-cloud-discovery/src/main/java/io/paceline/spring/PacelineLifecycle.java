@@ -104,7 +104,7 @@ public final class PacelineLifecycle
     if (paceline == null) {
       paceline = factory.get();
       restore(paceline);
-      paceline.start();
+      paceline.activate();
       current = paceline;
     }
     return paceline;
@@ -124,7 +124,7 @@ public final class PacelineLifecycle
               })
           .join();
     } catch (CompletionException e) {
-      paceline.shutdown();
+      paceline.abort();
       throw e;
     }
   }

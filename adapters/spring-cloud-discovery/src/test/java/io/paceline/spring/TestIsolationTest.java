@@ -41,7 +41,7 @@ class TestIsolationTest {
 
   @AfterAll
   static void stopCluster() {
-    cluster.shutdown();
+    cluster.abort();
   }
 
   @Nested

@@ -29,7 +29,7 @@ class ImporterTest {
 
   @AfterEach
   void close() {
-    node.shutdown();
+    node.abort();
   }
 
   private Importer importer() {

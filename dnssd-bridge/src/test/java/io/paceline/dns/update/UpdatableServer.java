@@ -177,6 +177,6 @@ public final class UpdatableServer implements AutoCloseable {
   @Override
   public void close() {
     dns.close();
-    node.shutdown();
+    node.abort();
   }
 }

@@ -358,7 +358,7 @@ class UpdateTest {
 
   @Test
   void failure_of_the_registry_is_servfail() throws IOException {
-    server.node.shutdown();
+    server.node.abort();
 
     assertThat(server.update(SECOND)).isEqualTo("SERVFAIL");
   }

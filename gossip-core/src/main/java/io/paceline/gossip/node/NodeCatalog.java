@@ -21,10 +21,8 @@ import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.concurrent.Futures;
 import io.paceline.gossip.cluster.GossipCatalog;
-import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
-import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.probes.NettyProber;
@@ -141,9 +139,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
 
   @Override
   public ServiceChooser.Builder chooser(String service) {
-    return ServiceChooser.builder(this, service)
-        .caller(nodeName)
-        .roundTrips(roundTrips());
+    return ServiceChooser.builder(this, service).caller(nodeName).roundTrips(roundTrips());
   }
 
   @Override

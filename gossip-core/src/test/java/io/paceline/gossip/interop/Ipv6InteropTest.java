@@ -71,7 +71,7 @@ final class Ipv6InteropTest {
       throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 0);
     GossipNode node = GossipNode.start(configure.apply(config).build());
-    ends.add(node::shutdown);
+    ends.add(node::abort);
     return node;
   }
 

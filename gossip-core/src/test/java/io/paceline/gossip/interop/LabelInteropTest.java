@@ -52,7 +52,7 @@ final class LabelInteropTest {
   private GossipNode node(String ip, String label, boolean encrypted) throws IOException {
     GossipConfig.Builder config = GossipConfig.local("node").bind(ip, 7946).label(label);
     GossipNode node = GossipNode.start((encrypted ? config.key(KEY) : config).build());
-    ends.add(node::shutdown);
+    ends.add(node::abort);
     return node;
   }
 
@@ -147,7 +147,7 @@ final class LabelInteropTest {
     String ip = net.nextIp();
     GossipNode before = node(ip, "blue", true);
     peer("peer", net.nextIp(), "blue", true, "-join", seed(before)).awaitMembers("node", "peer");
-    before.shutdown();
+    before.abort();
 
     GossipNode after = node(ip, "green", true);
 

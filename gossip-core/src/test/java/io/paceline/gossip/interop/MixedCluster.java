@@ -52,7 +52,7 @@ final class MixedCluster implements AutoCloseable {
       throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 7946);
     GossipNode node = GossipNode.start(configure.apply(config).build());
-    ends.add(node::shutdown);
+    ends.add(node::abort);
     return node;
   }
 

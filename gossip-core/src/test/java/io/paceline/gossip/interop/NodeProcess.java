@@ -47,7 +47,7 @@ final class NodeProcess implements AutoCloseable {
                 .tag("kind", "process")
                 .build());
     Thread.currentThread().join(); // until it is killed
-    node.shutdown();
+    node.abort();
   }
 
   /** {@code kill -9}. */

@@ -126,7 +126,7 @@ final class SerfInteropTest {
       node.join(List.of(agent.seed())).join();
       agent.awaitStatus("node", "alive");
 
-      node.shutdown();
+      node.abort();
 
       agent.awaitStatus("node", "failed");
     }
@@ -179,7 +179,7 @@ final class SerfInteropTest {
       awaitStatus(node, "leaves", MemberStatus.LEFT);
 
       leaving.leave().orTimeout(60, TimeUnit.SECONDS).join();
-      leaving.shutdown();
+      leaving.abort();
       stays.awaitStatus("leaving", "left");
       awaitStatus(node, "leaving", MemberStatus.LEFT);
     }
@@ -210,12 +210,12 @@ final class SerfInteropTest {
       expect(stays, nodeStays, "agent-3", "left");
 
       killed.kill();
-      nodeKilled.shutdown();
+      nodeKilled.abort();
       expect(stays, nodeStays, "agent-2", "failed");
       expect(stays, nodeStays, "node-2", "failed");
 
       nodeLeaves.leave().orTimeout(60, TimeUnit.SECONDS).join();
-      nodeLeaves.shutdown();
+      nodeLeaves.abort();
       expect(stays, nodeStays, "node-3", "left");
 
       expect(stays, nodeStays, "agent-1", "alive");

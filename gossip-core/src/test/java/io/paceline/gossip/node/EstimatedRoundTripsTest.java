@@ -136,7 +136,7 @@ final class EstimatedRoundTripsTest {
                   .containsExactly("near", "far");
             });
     assertThat(roundTrips.seconds("a")).isZero();
-    near.shutdown();
+    near.abort();
     await().until(() -> nodes(web.selection().entries()).equals(List.of("far")));
   }
 
@@ -156,7 +156,7 @@ final class EstimatedRoundTripsTest {
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
     GossipNode node = GossipNode.start(config.build());
-    open.add(node::shutdown);
+    open.add(node::abort);
     return node;
   }
 

@@ -27,7 +27,7 @@ final class GossipNodeRestartTest {
 
   @AfterEach
   void close() {
-    nodes.shutdown();
+    nodes.abort();
   }
 
   @Test
@@ -39,7 +39,7 @@ final class GossipNodeRestartTest {
     first.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitStatus(first, a, MemberStatus.ALIVE);
-    first.shutdown();
+    first.abort();
 
     GossipNode second = nodes.start(remembering.bind(first.address()));
 
@@ -62,7 +62,7 @@ final class GossipNodeRestartTest {
   void a_newly_configured_key_takes_effect_though_another_one_is_stored(@TempDir Path folder)
       throws IOException {
     GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
-    nodes.start(remembering.key(new byte[16])).shutdown();
+    nodes.start(remembering.key(new byte[16])).abort();
     byte[] newKey = new byte[32];
     GossipNode a = nodes.start(config("a").key(newKey));
 
@@ -77,7 +77,7 @@ final class GossipNodeRestartTest {
     GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
     GossipNode first = nodes.start(remembering, a);
     first.leave().orTimeout(30, TimeUnit.SECONDS).join();
-    first.shutdown();
+    first.abort();
 
     try (DataDirectory kept = DataDirectory.open(folder.resolve("b"))) {
       assertThat(kept.peers()).isEmpty();

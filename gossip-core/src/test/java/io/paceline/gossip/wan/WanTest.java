@@ -48,7 +48,7 @@ final class WanTest {
 
   @AfterEach
   void stop() {
-    nodes.forEach(GossipNode::shutdown);
+    nodes.forEach(GossipNode::abort);
   }
 
   @Test
@@ -81,7 +81,7 @@ final class WanTest {
     assertThat(imported(plain, "private")).isZero();
     assertThat(plain.members()).extracting(Member::name).doesNotContain("w");
 
-    (status(plain).links().get(0).peer().equals("e1") ? first : second).shutdown();
+    (status(plain).links().get(0).peer().equals("e1") ? first : second).abort();
     origin.catalog().deregister("web0").join();
     await(() -> imported(plain, "web") == 7);
   }
@@ -254,7 +254,7 @@ final class WanTest {
       GossipNode plain = start(peer(gateway, "e2"));
       await(() -> !plain.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
 
-      gateway.shutdown();
+      gateway.abort();
 
       advertised.setSoTimeout(60_000);
       advertised.accept().close();
@@ -353,9 +353,9 @@ final class WanTest {
         member("east", "e").dataDirectory(dir).wan(candidate().join(at(west)).build());
     GossipNode east = start(config);
     await(() -> !east.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
-    west.shutdown();
+    west.abort();
     await(() -> dir.resolve("datacenters").toFile().length() > 60); // more than the pool's id
-    east.shutdown();
+    east.abort();
 
     GossipNode again = start(config);
 
@@ -371,7 +371,7 @@ final class WanTest {
     assertThat(node.wan().address()).isEmpty();
     await(node.wan()::isReady);
     assertThat(status(node).datacenter()).isEqualTo("west");
-    node.shutdown();
+    node.abort();
     assertThat(node.wan().status()).isCompletedExceptionally();
   }
 

@@ -114,6 +114,6 @@ public final class TestAgent implements AutoCloseable {
 
   @Override
   public void close() {
-    node.shutdown();
+    node.abort();
   }
 }

@@ -101,7 +101,7 @@ class KubernetesPodsTest {
 
   private void stop() {
     pods.close();
-    member.shutdown();
+    member.abort();
   }
 
   private TestPod pod(String name) {

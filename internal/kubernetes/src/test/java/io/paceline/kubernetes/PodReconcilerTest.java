@@ -52,7 +52,7 @@ class PodReconcilerTest {
 
   @AfterEach
   void stop() {
-    node.shutdown();
+    node.abort();
   }
 
   private PodsConfig allowing(String... rules) {

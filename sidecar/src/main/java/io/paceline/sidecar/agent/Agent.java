@@ -82,7 +82,7 @@ public final class Agent implements AutoCloseable {
     pods = new AgentPods(checked.pods);
     try {
       paceline = checked.paceline.prepare();
-      parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
+      parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
       paceline.node().listen(new MemberLog(left::countDown));
       certificates = parts.add(new CertificateMonitor(options.certificates));
@@ -98,7 +98,7 @@ public final class Agent implements AutoCloseable {
       listening.complete(http);
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(reload()));
-      paceline.start();
+      paceline.activate();
     } catch (IOException | RuntimeException e) {
       parts.close();
       pods.close(); // it is a part only once there is a registry

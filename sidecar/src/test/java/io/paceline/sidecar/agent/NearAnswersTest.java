@@ -70,7 +70,7 @@ final class NearAnswersTest {
     GossipTuning eager =
         GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
     GossipNode node = GossipNode.start(config.tuning(eager).seeds(seed).build());
-    opened((AutoCloseable) node::shutdown);
+    opened((AutoCloseable) node::abort);
     node.catalog().register(ServiceInstance.builder("web").port(port).build()).join();
   }
 

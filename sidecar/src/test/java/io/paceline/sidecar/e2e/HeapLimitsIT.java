@@ -254,7 +254,7 @@ final class HeapLimitsIT {
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
     GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
-    held.add(node::shutdown);
+    held.add(node::abort);
     return node;
   }
 

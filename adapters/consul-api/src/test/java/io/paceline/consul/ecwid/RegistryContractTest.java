@@ -56,7 +56,7 @@ final class RegistryContractTest {
                   .serviceValidator(RegistrySync::requireValid)
                   .build());
       registry = node.catalog();
-      stop = node::shutdown;
+      stop = node::abort;
     } else {
       ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));
       CatalogNode node = new CatalogNode(servers, id -> RegistrationConfig.of("a", "127.0.0.1"));

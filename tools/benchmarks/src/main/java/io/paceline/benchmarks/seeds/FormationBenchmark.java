@@ -91,7 +91,7 @@ public final class FormationBenchmark {
       }
       return OptionalDouble.of((System.nanoTime() - startNanos) / 1e9);
     } finally {
-      for (Future<?> stopped : nodes.stream().map(n -> threads.submit(n::shutdown)).toList()) {
+      for (Future<?> stopped : nodes.stream().map(n -> threads.submit(n::abort)).toList()) {
         stopped.get();
       }
     }
