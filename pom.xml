@@ -600,7 +600,7 @@
                 io/paceline/catalog/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/host/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
-                io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
+                io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
                 io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
                 io/paceline/spring/**,io/paceline/testkit/**
@@ -674,7 +674,6 @@
                   <include>io.paceline.dns.config</include>
                   <include>io.paceline.consul</include>
                   <include>io.paceline.consul.config</include>
-                  <include>io.paceline.consul.gossip</include>
                   <include>io.paceline.consul.status</include>
                   <include>io.paceline.http</include>
                   <include>io.paceline.http.access</include>

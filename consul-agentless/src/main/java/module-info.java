@@ -2,7 +2,7 @@
  * Reads and writes Consul's catalog without a Consul agent. Start with {@link
  * io.paceline.consul.ConsulServers}.
  */
-// The HTTP API is compiled later. AutoValue and HttpClient have no module descriptors.
+// Our other modules are compiled later. AutoValue and HttpClient have no module descriptors.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.consul {
   requires static auto.value.annotations;
@@ -20,12 +20,20 @@ module io.paceline.consul {
 
   exports io.paceline.consul;
   exports io.paceline.consul.config;
-  exports io.paceline.consul.gossip;
   exports io.paceline.consul.status;
 
   // Not API.
   exports io.paceline.consul.client to
+      io.paceline,
       io.paceline.http;
+  exports io.paceline.consul.cluster to
+      io.paceline;
+  exports io.paceline.consul.gossip to
+      io.paceline;
   exports io.paceline.consul.proxy to
       io.paceline.http;
+  exports io.paceline.consul.read to
+      io.paceline;
+  exports io.paceline.consul.reap to
+      io.paceline;
 }

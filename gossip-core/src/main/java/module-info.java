@@ -36,6 +36,7 @@ module io.paceline.gossip {
       io.paceline.simulator,
       io.paceline.testkit;
   exports io.paceline.gossip.metrics to
+      io.paceline,
       io.paceline.sidecar;
   exports io.paceline.gossip.node to
       io.paceline.testkit;

@@ -3,21 +3,24 @@ package io.paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.Cluster;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
 import io.paceline.consul.RegistrySync;
-import io.paceline.consul.ServerDiscovery;
-import io.paceline.consul.config.ReaperConfig;
+import io.paceline.consul.client.ServerDiscovery;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.consul.reap.DeadPeerReaper;
+import io.paceline.consul.reap.ReaperConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.StoredNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -74,7 +77,7 @@ public final class ConsulIntegration {
     this.parts = parts;
 
     servers = parts.add(ConsulServers.of(config.servers()));
-    parts.add(ServerDiscovery.start(servers));
+    parts.add(ServerDiscovery.start(servers.unwrap(ServerGroup.class)));
     ownNode = describeNode();
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
@@ -207,7 +210,12 @@ public final class ConsulIntegration {
   }
 
   /** Reports dead peers; present as {@link #registration} is, but not in Consul's LAN pool. */
-  public Optional<DeadPeerReaper> reaper() {
+  Optional<DeadPeerReaper> reaper() {
     return reaper;
+  }
+
+  /** Returns the current values of the metrics whose names begin with {@code paceline.consul}. */
+  public List<Metric> metrics() {
+    return ConsulMetrics.of(this);
   }
 }

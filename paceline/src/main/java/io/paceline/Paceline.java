@@ -15,7 +15,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.concurrent.Unloading;
-import io.paceline.consul.Cluster;
+import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.dns.DnsServer;

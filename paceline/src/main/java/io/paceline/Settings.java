@@ -2,9 +2,9 @@ package io.paceline;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.RegistrySync;
+import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;

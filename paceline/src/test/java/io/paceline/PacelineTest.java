@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.watch.CatalogRelay;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;

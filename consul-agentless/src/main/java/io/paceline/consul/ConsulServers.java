@@ -36,7 +36,7 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   /**
-   * The implementation, for Paceline's HTTP API, which forwards requests through it. Its type is
+   * The implementation, for Paceline's other modules, which send requests through it. Its type is
    * not part of the API.
    *
    * @throws ClassCastException if the implementation has another type

@@ -12,6 +12,7 @@ import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.merge.Tasks;
 import io.paceline.consul.read.OwnInstances;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;

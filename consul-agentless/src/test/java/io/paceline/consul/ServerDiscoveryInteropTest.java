@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.ConsulProcess;

@@ -1,7 +1,7 @@
 package io.paceline.wiring;
 
 import com.google.gson.Gson;
-import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

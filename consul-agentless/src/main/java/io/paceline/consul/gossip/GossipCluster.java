@@ -3,9 +3,9 @@ package io.paceline.consul.gossip;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.consul.Cluster;
-import io.paceline.consul.status.ClusterMember;
-import io.paceline.consul.status.ClusterMember.Status;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
@@ -27,7 +27,6 @@ public final class GossipCluster implements Cluster {
   }
 
   /** The cluster of a node that the caller closes. */
-  @SuppressWarnings("exports") // a caller that has a node reads the module of gossip itself
   public static Cluster of(GossipNode node) {
     return new GossipCluster(node);
   }

@@ -3,7 +3,7 @@ package io.paceline.consul.merge;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.NodeEntry;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

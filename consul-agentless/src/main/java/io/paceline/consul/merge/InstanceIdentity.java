@@ -1,7 +1,7 @@
 package io.paceline.consul.merge;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,6 +1,5 @@
 package io.paceline.consul.read;
 
-import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.validation.Names;
 import java.util.HashSet;
 import java.util.Set;

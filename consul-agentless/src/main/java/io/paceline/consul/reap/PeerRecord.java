@@ -5,7 +5,6 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NodeJson;

@@ -2,9 +2,8 @@ package io.paceline.consul.reap;
 
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReaperConfig;
-import io.paceline.consul.status.ClusterMember;
-import io.paceline.consul.status.ClusterMember.Status;
+import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.hash.RendezvousRank;

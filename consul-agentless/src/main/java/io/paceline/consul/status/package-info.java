@@ -1,4 +1,4 @@
-/** What is known of Consul and of the gossip cluster beside it: failures, freshness, members. */
+/** The failures of requests to Consul's servers. */
 @NullMarked
 package io.paceline.consul.status;
 

@@ -12,7 +12,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.FakeMember;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.cluster.ClusterMember;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

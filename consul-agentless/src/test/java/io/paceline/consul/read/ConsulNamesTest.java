@@ -2,7 +2,6 @@ package io.paceline.consul.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;

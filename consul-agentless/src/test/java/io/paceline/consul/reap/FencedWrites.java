@@ -1,7 +1,6 @@
 package io.paceline.consul.reap;
 
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.status.ConsulException;
 import java.util.Objects;
 

@@ -220,7 +220,7 @@ public final class Agent implements AutoCloseable {
     metrics.addAll(pods.metrics());
     metrics.addAll(HttpMetrics.of(httpFaults));
     paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
-    paceline.consul().ifPresent(consul -> metrics.addAll(ConsulMetrics.of(consul)));
+    paceline.consul().ifPresent(consul -> metrics.addAll(consul.metrics()));
     paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns.status())));
     return metrics;
   }

@@ -1,13 +1,12 @@
-package io.paceline.consul;
+package io.paceline.consul.reap;
 
-import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReaperConfig;
-import io.paceline.consul.reap.ReaperLoop;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.cluster.ClusterMember;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -40,23 +39,15 @@ public final class DeadPeerReaper implements AutoCloseable {
   // guarded by this
   private final Queue<ClusterMember> events = new ArrayDeque<>();
   private boolean closed;
-  private Counts counts = Counts.of(0, 0);
+  private Counts counts = new Counts(0, 0);
 
-  /** The counters of a reaper. */
-  @AutoValue
-  public abstract static class Counts {
-    Counts() {}
-
-    static Counts of(int markedCritical, int removed) {
-      return new AutoValue_DeadPeerReaper_Counts(markedCritical, removed);
-    }
-
-    /** The number of dead members whose services this reaper marked critical. */
-    public abstract int markedCritical();
-
-    /** The number of dead members whose nodes this reaper removed. */
-    public abstract int removed();
-  }
+  /**
+   * The counters of a reaper.
+   *
+   * @param markedCritical the number of dead members whose services it marked critical
+   * @param removed the number of dead members whose nodes it removed
+   */
+  public record Counts(int markedCritical, int removed) {}
 
   private DeadPeerReaper(ServerGroup servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
@@ -73,7 +64,7 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   /** Starts to follow the cluster's members. The caller closes the servers, after the reaper. */
   public static DeadPeerReaper start(ConsulServers servers, ReaperConfig config, Cluster cluster) {
-    DeadPeerReaper reaper = new DeadPeerReaper(servers.group(), config, cluster);
+    DeadPeerReaper reaper = new DeadPeerReaper(servers.unwrap(ServerGroup.class), config, cluster);
     reaper.thread.start();
     return reaper;
   }
@@ -104,7 +95,7 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   /** Waits for events or the next deadline; returns whether to continue. */
   private synchronized boolean takeEvents(long until) {
-    counts = Counts.of(loop.marked(), loop.removed());
+    counts = new Counts(loop.marked(), loop.removed());
     try {
       while (events.isEmpty() && !closed && until - servers.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, until - servers.nanoTime() + 1_000_000);

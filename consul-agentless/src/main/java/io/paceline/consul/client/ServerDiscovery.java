@@ -1,10 +1,6 @@
-package io.paceline.consul;
+package io.paceline.consul.client;
 
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Cancellation;
-import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
@@ -37,13 +33,14 @@ public final class ServerDiscovery implements AutoCloseable {
   private final ServerGroup servers;
   private final Cancellation cancellation = new Cancellation();
 
-  ServerDiscovery(ServerGroup servers) {
+  /** Creates a discovery that runs only when {@link #refresh} is called. */
+  public ServerDiscovery(ServerGroup servers) {
     this.servers = servers;
   }
 
   /** Starts discovery. The caller closes the servers, after the discovery. */
-  public static ServerDiscovery start(ConsulServers servers) {
-    ServerDiscovery discovery = new ServerDiscovery(servers.group());
+  public static ServerDiscovery start(ServerGroup servers) {
+    ServerDiscovery discovery = new ServerDiscovery(servers);
     OwnedThreads.daemon("paceline-consul-discovery", discovery::run).start();
     return discovery;
   }
@@ -64,7 +61,7 @@ public final class ServerDiscovery implements AutoCloseable {
   }
 
   /** Runs one round of discovery. A failed lookup changes nothing. */
-  void refresh() throws ConsulException {
+  public void refresh() throws ConsulException {
     ConsulAddress model = servers.config().servers().get(0);
     if (model.tls() && servers.config().tlsServerName().isEmpty()) {
       return;

@@ -1,20 +1,19 @@
-package io.paceline.sidecar.agent;
+package io.paceline;
 
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
-import io.paceline.ConsulIntegration;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
-import io.paceline.consul.DeadPeerReaper;
+import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The agent's use of Consul's servers as metrics. */
+/** A member's use of Consul's servers as metrics. */
 final class ConsulMetrics {
   private static final MetricFamily REGISTERED =
       gauge(

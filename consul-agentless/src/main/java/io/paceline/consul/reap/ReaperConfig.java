@@ -1,6 +1,7 @@
-package io.paceline.consul.config;
+package io.paceline.consul.reap;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.mapping.NodeIdentity;
 import java.time.Duration;
 
@@ -28,7 +29,7 @@ public abstract class ReaperConfig {
 
   /**
    * Consul's datacenter, as in the members' tag {@link
-   * io.paceline.consul.status.ClusterMember#ACCESS_TAG}.
+   * io.paceline.consul.cluster.ClusterMember#ACCESS_TAG}.
    */
   public abstract String datacenter();
 

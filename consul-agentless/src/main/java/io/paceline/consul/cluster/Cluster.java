@@ -1,9 +1,8 @@
-package io.paceline.consul;
+package io.paceline.consul.cluster;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.consul.status.ClusterMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

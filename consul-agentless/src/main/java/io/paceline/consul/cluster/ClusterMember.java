@@ -1,4 +1,4 @@
-package io.paceline.consul.status;
+package io.paceline.consul.cluster;
 
 import io.paceline.validation.Names;
 import java.util.Map;

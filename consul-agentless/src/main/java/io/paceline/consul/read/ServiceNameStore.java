@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.read;
 
 import java.util.Optional;
 import java.util.Set;
