@@ -601,7 +601,6 @@
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/host/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
-                io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
                 io/paceline/spring/**,io/paceline/testkit/**
               </includes>
@@ -657,7 +656,7 @@
               </oldVersion>
               <parameter>
                 <includeModules>
-                  <includeModule>catalog|gossip-core|dnssd-bridge|consul-agentless|consul-http|paceline</includeModule>
+                  <includeModule>catalog|gossip-core|dnssd-bridge|consul-agentless|paceline</includeModule>
                 </includeModules>
                 <!-- Without their subpackages. ArchitectureTest compares this list with the module descriptors. -->
                 <includeExclusively>true</includeExclusively>
@@ -675,11 +674,6 @@
                   <include>io.paceline.consul</include>
                   <include>io.paceline.consul.config</include>
                   <include>io.paceline.consul.status</include>
-                  <include>io.paceline.http</include>
-                  <include>io.paceline.http.access</include>
-                  <include>io.paceline.http.checks</include>
-                  <include>io.paceline.http.proxy</include>
-                  <include>io.paceline.http.routing</include>
                 </includes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

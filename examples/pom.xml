@@ -44,10 +44,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>jdk-http-client</artifactId>
     </dependency>
     <dependency>

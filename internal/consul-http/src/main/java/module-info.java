@@ -1,5 +1,5 @@
-/** Consul's HTTP API for any catalog and registry. Start with {@link io.paceline.http.HttpApi}. */
-// The agent is compiled later. AutoValue has no module descriptor. Gson reads the records of
+/** Consul's HTTP API, for the agent and the adapter for Ecwid's client. It has no Java API. */
+// Its users are compiled later. AutoValue has no module descriptor. Gson reads the records of
 // responses.
 @SuppressWarnings({"module", "requires-automatic"})
 open module io.paceline.http {
@@ -20,16 +20,24 @@ open module io.paceline.http {
   requires io.paceline.tls;
   requires org.slf4j;
 
-  exports io.paceline.http;
-  exports io.paceline.http.access;
-  exports io.paceline.http.checks;
-  exports io.paceline.http.proxy;
-  exports io.paceline.http.routing;
-
-  // Not API.
+  exports io.paceline.http to
+      io.paceline.consulapi,
+      io.paceline.sidecar;
+  exports io.paceline.http.access to
+      io.paceline.consulapi,
+      io.paceline.sidecar;
   exports io.paceline.http.changes to
       io.paceline.sidecar;
+  exports io.paceline.http.checks to
+      io.paceline.consulapi,
+      io.paceline.sidecar;
+  exports io.paceline.http.proxy to
+      io.paceline.consulapi,
+      io.paceline.sidecar;
   exports io.paceline.http.registration to
+      io.paceline.sidecar;
+  exports io.paceline.http.routing to
+      io.paceline.consulapi,
       io.paceline.sidecar;
   exports io.paceline.http.server to
       io.paceline.sidecar;
