@@ -55,22 +55,19 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
-      <!-- The agent's log. An example also shows in it which seed it joined through, or why it could not. -->
+      <!-- An example shows in its log which seed it joined through, or why it could not. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Colours on terminals. -->
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The demo runs it in separate processes; nothing is compiled against it. -->
+      <!-- The tests run the demo's jar and the agent's, so Maven must build these first. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
-      <scope>runtime</scope>
+      <artifactId>demo</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
@@ -91,15 +88,14 @@
   </dependencies>
 
   <build>
-    <!-- A short name, for the README's command. -->
-    <finalName>paceline-demo</finalName>
+    <!-- A short name, for the commands in README.md. -->
+    <finalName>paceline-examples</finalName>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifest>
-              <mainClass>io.paceline.examples.Demo</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
             </manifest>
@@ -123,7 +119,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Runs the README's command. -->
+        <!-- Runs the commands of the README and of the tutorials. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>

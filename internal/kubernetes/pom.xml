@@ -61,23 +61,36 @@
       <artifactId>jackson-annotations</artifactId>
       <version>2.22</version>
     </dependency>
-
-    <dependency>
-      <!-- For a real registry. -->
-      <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- For io.paceline.testing.TestCa. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- For a real registry. -->
+          <groupId>io.paceline</groupId>
+          <artifactId>gossip-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- For io.paceline.testing.TestCa. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-pkitesting</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

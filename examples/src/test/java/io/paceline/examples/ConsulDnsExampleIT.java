@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Interop
 class ConsulDnsExampleIT {
-  private static final String JAR = "examples/target/paceline-demo.jar";
+  private static final String JAR = "examples/target/paceline-examples.jar";
 
   @Test
   void dns_has_a_local_service_and_one_of_consul(@TempDir Path directory) throws IOException {

@@ -17,7 +17,10 @@ class DatacenterLabIT {
   void response_follows_the_stopped_instances_and_cut_links() throws IOException {
     try (Shell shell = new Shell(directory, Map.of())) {
       Shell.Job lab =
-          shell.java("-cp", "examples/target/paceline-demo.jar", DatacenterLab.class.getName());
+          shell.java(
+              "-cp",
+              "examples/demo/target/paceline-demo.jar",
+              "io.paceline.examples.DatacenterLab");
       lab.awaitOutput("node.dc1.consul, priority 1");
 
       type(lab, "stop dc1", "node.dc2.consul, priority 2");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as the README starts it, from the root of the repository. */
 class DemoIT {
-  private static final String DEMO = "examples/target/paceline-demo.jar";
+  private static final String DEMO = "examples/demo/target/paceline-demo.jar";
 
   @TempDir Path directory;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * not asserted; {@code -Dcrash.kills=N} gives more of them.
  */
 @Interop // starts processes
-class KilledApplicationIT {
+class KilledApplicationTest {
   private static final int KILLS = Integer.getInteger("crash.kills", 1);
 
   @Test

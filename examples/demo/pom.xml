@@ -1,0 +1,95 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.paceline</groupId>
+    <artifactId>paceline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>demo</artifactId>
+  <name>Paceline demo</name>
+  <description>The README's demo; a separate module, so that the first build needs nothing but the agent</description>
+
+  <properties>
+    <module.name>io.paceline.examples.demo</module.name>
+    <!-- Not published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <cyclonedx.skip>true</cyclonedx.skip>
+    <!-- Logback is the provider of SLF4J here, also in tests. -->
+    <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>paceline</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Colours on terminals. -->
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The demo runs it in separate processes; nothing is compiled against it. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>sidecar</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <!-- The agent's log. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>${logback.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <!-- A short name, for the README's command. -->
+    <finalName>paceline-demo</finalName>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <mainClass>io.paceline.examples.Demo</mainClass>
+            </manifest>
+            <manifestEntries>
+              <!-- The agent's jar contains all the dependencies. -->
+              <Class-Path>../../../sidecar/target/paceline.jar</Class-Path>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
