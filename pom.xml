@@ -56,8 +56,6 @@
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
     <module>tools/simulator</module>
-    <module>tools/benchmarks</module>
-    <module>tools/benchmarks/calls</module>
     <module>tools/faults</module>
     <module>tools/kubernetes</module>
     <module>tools/architecture</module>
@@ -91,14 +89,14 @@
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
     <failOnWarnings>false</failOnWarnings>
-    <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profile "interop" selects the other one. -->
+    <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profiles "interop" and "extended" select the others. -->
     <paceline.suite>portable</paceline.suite>
-    <test.tags>!interop</test.tags>
+    <test.tags>!interop &amp; !extended</test.tags>
     <!-- A test named with -Dtest or -Dit.test is in only one of the modules that -am builds. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <!-- Test classes that run concurrently. Most tests wait for timers and real programs, so four fit on two cores. -->
-    <test.processes>4</test.processes>
+    <!-- The JVMs that run a module's tests. Each costs seconds of CPU time to warm up, so only large modules have several. -->
+    <test.processes>1</test.processes>
     <!-- For JVMs that end before the optimizing compiler repays its CPU time. -->
     <test.jvm.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The same on every machine. The longest classes start early enough not to run alone at the end. -->
@@ -463,8 +461,28 @@
       <id>interop</id>
       <properties>
         <paceline.suite>interop</paceline.suite>
-        <test.tags>interop | both-suites</test.tags>
+        <test.tags>(interop | both-suites) &amp; !extended</test.tags>
       </properties>
+    </profile>
+
+    <profile>
+      <!-- The slow tests, and the long form of the randomized tests. .ci/extended runs them in parts. -->
+      <id>extended</id>
+      <properties>
+        <paceline.suite>extended</paceline.suite>
+        <!-- A tag expression that selects some of the tests. The default selects all. -->
+        <extended.part>any()</extended.part>
+        <test.tags>(extended | randomized) &amp; (${extended.part})</test.tags>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- .ci/lint compiles these modules, and .ci/extended runs their tests. -->
+      <id>benchmarks</id>
+      <modules>
+        <module>tools/benchmarks</module>
+        <module>tools/benchmarks/calls</module>
+      </modules>
     </profile>
 
     <profile>

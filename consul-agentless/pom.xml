@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.paceline.consul</module.name>
+    <test.processes>2</test.processes>
   </properties>
 
   <dependencies>

@@ -19,8 +19,6 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
-    <!-- ReleaseIT takes longest, and so starts first. -->
-    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
     <!-- Logback is the provider of SLF4J here, also in tests. -->
     <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>

@@ -41,7 +41,5 @@ jobs:
           go-version: stable
           cache: false
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/interop
-        env:
-          NO_KUBERNETES: tools/kubernetes/cluster cannot start in a container with cgroup v2
       - run: .ci/lint
+      - run: .ci/interop

@@ -21,6 +21,9 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
+    <!-- Only .ci/extended runs the tests of this module, so they are not divided into suites. -->
+    <paceline.suite>all</paceline.suite>
+    <test.tags>any() | none()</test.tags>
   </properties>
 
   <dependencies>

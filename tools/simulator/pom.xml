@@ -15,8 +15,7 @@
 
   <properties>
     <module.name>io.paceline.simulator</module.name>
-    <!-- These tests never wait, and run long enough for the optimizing compiler. -->
-    <test.processes>2</test.processes>
+    <!-- These tests run long enough for the optimizing compiler. -->
     <test.jvm.options>-XX:+UseSerialGC</test.jvm.options>
   </properties>
 

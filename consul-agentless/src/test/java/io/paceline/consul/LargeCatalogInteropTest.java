@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.mapping.HealthAnswer;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * 5,000 services with a check each, on 100 nodes of a real Consul with its default connection
  * limit. Prints how long each change took to arrive.
  */
-@Interop
+@Extended
 final class LargeCatalogInteropTest {
   /** Less than the wait of a blocking query, whose end would bring any change. */
   private static final Duration WITHIN_ONE_QUERY = Duration.ofSeconds(40);
@@ -31,15 +31,18 @@ final class LargeCatalogInteropTest {
   private static final int SERVICES = 5_000;
   private static final String NODE =
       """
-    {"Node":{"Verb":"set","Node":{"Node":"n%d","Address":"%s","Meta":{"rack":"r"}}}}""";
+      {"Node":{"Verb":"set","Node":{"Node":"n%d","Address":"%s","Meta":{"rack":"r"}}}}\
+      """;
   private static final String SERVICE =
       """
-    {"Service":{"Verb":"%s","Node":"n%d","Service":{"ID":"s%3$d","Service":"s%3$d","Port":%4$d,
-     "Tags":["v1"],"Meta":{"k":"v"},"Weights":{"Passing":3,"Warning":1}}}}""";
+      {"Service":{"Verb":"%s","Node":"n%d","Service":{"ID":"s%3$d","Service":"s%3$d","Port":%4$d,
+       "Tags":["v1"],"Meta":{"k":"v"},"Weights":{"Passing":3,"Warning":1}}}}\
+      """;
   private static final String CHECK =
       """
-    {"Check":{"Verb":"set","Check":{"Node":"n%d","CheckID":"c%2$s","Name":"c",
-     "ServiceID":"%2$s","Status":"%3$s"}}}""";
+      {"Check":{"Verb":"set","Check":{"Node":"n%d","CheckID":"c%2$s","Name":"c",
+       "ServiceID":"%2$s","Status":"%3$s"}}}\
+      """;
 
   private static ConsulServer consul;
 

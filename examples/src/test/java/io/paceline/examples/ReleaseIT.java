@@ -2,12 +2,13 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code deploy/central/release} with a throw-away key. To save time it releases one pom of each
  * kind: the parent, the BOM and a library.
  */
-@Interop
+@Extended
+@Tag("release")
 class ReleaseIT {
   @TempDir Path directory;
 
@@ -46,7 +48,8 @@ class ReleaseIT {
       try {
         shell.run("gpg --batch --passphrase '' --quick-generate-key test ed25519");
         shell.run(
-            "deploy/central/release 1.2.3 https://example.org/p $OUT -pl .,adapters/paceline-bom,catalog -am");
+            "deploy/central/release 1.2.3 https://example.org/p $OUT -pl"
+                + " .,adapters/paceline-bom,catalog -am");
         assertBundle(shell);
         assertDamageIsFound(shell);
       } finally {

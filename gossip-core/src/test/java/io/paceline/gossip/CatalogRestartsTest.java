@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +24,10 @@ import org.slf4j.LoggerFactory;
  * and restarts without its data directory; use {@code -Dpaceline.rounds=50} for 50 rounds. The
  * sidecar's {@code CatalogRestartsIT} does the same to processes.
  */
+@Randomized
 final class CatalogRestartsTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogRestartsTest.class);
-  private static final int ROUNDS = Integer.getInteger("paceline.rounds", 5);
+  private static final int ROUNDS = Suite.rounds(5, 50);
 
   private final long seed = new Random().nextLong();
   private final Random random = new Random(seed);

@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
 /** The load that many registering processes put on the servers, in virtual time. */
+@Extended
 final class MassRegistrationTest {
   private final ManualClock clock = new ManualClock();
   private final FakeConsul consul = new FakeConsul(clock);

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.VirtualLink.Host;
 import io.paceline.dns.mdns.VirtualLink.Sent;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Flags;
 
 /** Responders under random input. {@code -Dpaceline.seed=N} replays a run. */
+@Randomized
 class RandomLinkTest {
-  private static final int ROUNDS = Integer.getInteger("paceline.rounds", 30);
+  private static final int ROUNDS = Suite.rounds(10, 1_000);
 
   private final long seed = Long.getLong("paceline.seed", System.nanoTime());
   private final SplittableRandom random = new SplittableRandom(seed);

@@ -6,6 +6,8 @@ import io.paceline.dns.ConsulVector;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,8 +21,9 @@ import org.xbill.DNS.Type;
  * Random bytes and mutilated queries: each is dropped or gets a readable response of the allowed
  * size under its own id. {@code -Dpaceline.seed=N} replays a run.
  */
+@Randomized
 class RandomPacketTest {
-  private static final int PACKETS = 200_000;
+  private static final int PACKETS = Suite.rounds(20_000, 1_000_000);
 
   private final long seed = Long.getLong("paceline.seed", System.nanoTime());
   private final SplittableRandom random = new SplittableRandom(seed);

@@ -11,6 +11,8 @@ import io.paceline.catalog.Transport;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.testing.Promise;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -364,11 +366,12 @@ class UpdateTest {
   }
 
   @Test
+  @Randomized
   void corrupted_updates_cause_no_internal_error() throws IOException {
     long seed = Long.getLong("paceline.seed", new Random().nextLong());
     var random = new Random(seed);
     byte[] valid = message("present host A; delete a._web._tcp TXT; " + REGISTER).toWire();
-    for (int i = 0; i < Integer.getInteger("paceline.rounds", 500); i++) {
+    for (int i = 0; i < Suite.rounds(200, 5_000); i++) {
       byte[] wire = valid.clone();
       wire[3 + random.nextInt(wire.length - 3)] =
           (byte) random.nextInt(random.nextBoolean() ? 256 : 40);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random histories on lossy networks. Run one again with {@code -Dpaceline.seed=SEED}; the seed is
  * part of each test's name and of each failure.
  */
+@Randomized
 class CatalogConvergenceTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
@@ -27,7 +30,7 @@ class CatalogConvergenceTest {
 
   static LongStream seeds() {
     Long fixed = Long.getLong("paceline.seed");
-    return fixed != null ? LongStream.of(fixed) : new Random().longs(8);
+    return fixed != null ? LongStream.of(fixed) : new Random().longs(Suite.rounds(2, 50));
   }
 
   @ParameterizedTest

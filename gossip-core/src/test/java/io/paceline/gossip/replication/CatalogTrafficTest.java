@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +123,7 @@ class CatalogTrafficTest {
   }
 
   @Test
+  @Extended
   void a_burst_of_1000_changes_in_10_s_converges_within_2_s_below_100_kb_per_second() {
     cluster.startMany(60);
     cluster.runFor(Duration.ofSeconds(10));

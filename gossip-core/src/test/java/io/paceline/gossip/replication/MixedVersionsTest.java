@@ -7,6 +7,7 @@ import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.testing.Randomized;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * this version does not know, and those that know its tag get messages that this version has no
  * kind for.
  */
+@Randomized
 class MixedVersionsTest {
   private static final int LATER = CatalogProtocol.VERSION + 1;
   private static final int MEMBERS = 5;
@@ -40,7 +42,7 @@ class MixedVersionsTest {
           .toBytes();
 
   static LongStream seeds() {
-    return CatalogConvergenceTest.seeds().limit(4);
+    return CatalogConvergenceTest.seeds();
   }
 
   @ParameterizedTest

@@ -18,6 +18,8 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Promise;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -64,9 +66,10 @@ final class HostileTrafficTest {
 
   @Test
   @Promise("L1")
+  @Randomized
   void a_node_survives_every_corrupt_packet_and_stream_and_leaks_no_buffer() throws IOException {
     System.out.println("repeat with -Dsurvival.seed=" + seed);
-    HostileCorpus corpus = new HostileCorpus(seed, 10);
+    HostileCorpus corpus = new HostileCorpus(seed, Suite.rounds(2, 20));
     try (BufferLeaks leaks = new BufferLeaks()) {
       RunningEngine node = node(WireOptions.plain(), SHORT);
       for (byte[] packet : corpus.packets()) {

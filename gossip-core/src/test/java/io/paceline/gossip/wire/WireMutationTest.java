@@ -12,6 +12,8 @@ import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.testing.Allocation;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -20,10 +22,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Damaged vectors must never do more harm than a {@link WireFormatException}; {@code -Dwire.seed=N}
- * repeats a run, {@code -Dwire.rounds=N} makes it longer.
+ * repeats a run, {@code -Dpaceline.rounds=N} makes it longer.
  */
+@Randomized
 class WireMutationTest {
-  private static final int ROUNDS = Integer.getInteger("wire.rounds", 150);
+  private static final int ROUNDS = Suite.rounds(150, 5_000);
 
   /** What a decoder may allocate for each byte that it is given or decompresses. */
   private static final int ALLOCATED_PER_BYTE = 48;

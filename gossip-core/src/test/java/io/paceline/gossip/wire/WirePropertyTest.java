@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.SerfMessage;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * What holds for all messages; {@code -Dwire.seed=N} repeats a run, {@code -Dwire.rounds=N} makes
- * it longer.
+ * What holds for all messages; {@code -Dwire.seed=N} repeats a run, {@code -Dpaceline.rounds=N}
+ * makes it longer.
  */
+@Randomized
 class WirePropertyTest {
-  private static final int ROUNDS = Integer.getInteger("wire.rounds", 1_000);
+  private static final int ROUNDS = Suite.rounds(1_000, 50_000);
 
   private final long seed = Long.getLong("wire.seed", System.nanoTime());
   private final Random random = new Random(seed);

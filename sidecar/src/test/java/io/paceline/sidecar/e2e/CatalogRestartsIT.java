@@ -3,6 +3,8 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,10 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills one of three processes and restarts it without state, while all three register and
- * deregister services. {@code -Dpaceline.rounds=50} runs the number of rounds in the requirements.
+ * deregister services.
  */
+@Randomized
 final class CatalogRestartsIT {
-  private static final int ROUNDS = Integer.getInteger("paceline.rounds", 3);
+  private static final int ROUNDS = Suite.rounds(2, 50);
   private static final int RESTARTED = 2;
 
   private final long seed = Long.getLong("paceline.seed", new Random().nextLong());

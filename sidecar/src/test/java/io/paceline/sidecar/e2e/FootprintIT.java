@@ -3,7 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Prints an agent's startup time and memory use under plain {@code java -jar}. The values depend on
  * the machine, so they are not asserted.
  */
-@Interop
+@Extended
 class FootprintIT {
   private static final int RUNS = 5;
   private static final int PORT = 8600;

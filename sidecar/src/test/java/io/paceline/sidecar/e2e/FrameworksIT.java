@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("stable-network")
 @Timeout(300)
-@Interop
+@Extended
+@Tag("frameworks")
 class FrameworksIT {
   private static final ConditionFactory EVENTUALLY =
       await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(250));

@@ -61,6 +61,7 @@ class ArchitectureTest {
     List<Path> outputs =
         modules.stream()
             .filter(module -> Files.exists(module.resolve("src/main/java")))
+            .filter(module -> !module.startsWith(ROOT.resolve("tools/benchmarks"))) // not built
             .map(module -> module.resolve("target/classes"))
             .toList();
     assertThat(outputs).as("build the whole project first").allMatch(Files::exists);

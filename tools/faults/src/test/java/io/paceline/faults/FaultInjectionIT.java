@@ -2,11 +2,13 @@ package io.paceline.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** About three minutes with its start and its heal. The output has the timeline of a violation. */
-@Interop
+@Extended
+@Tag("faults")
 class FaultInjectionIT {
   private static final String SEED = "75";
 

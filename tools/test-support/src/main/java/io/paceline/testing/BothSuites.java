@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a test that has cases in each suite, such as one for NIO and one for Linux's epoll. It gets
- * its cases from {@link Suite#cases}.
+ * Marks a test that has cases in the portable suite and in the interop suite, such as one for NIO
+ * and one for Linux's epoll. It gets its cases from {@link Suite#cases}.
  */
 @Tag("both-suites")
 @Retention(RetentionPolicy.RUNTIME)

@@ -92,7 +92,7 @@ public enum RealProgram {
 
   /** The program's path. If it is missing, the calling test fails. */
   public Path path() {
-    assertThat(Suite.INTEROP.isRunning())
+    assertThat(Suite.INTEROP.isRunning() || Suite.EXTENDED.isRunning())
         .as("a test that runs %s needs @Interop", command)
         .isTrue();
     String named = System.getenv(variable);

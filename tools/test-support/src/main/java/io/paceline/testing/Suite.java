@@ -4,20 +4,33 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The two suites of tests. Maven selects the tests of a suite by their tags, and names the suite in
- * the system property {@code paceline.suite}. Without that property, as in an IDE, both run.
+ * The suites of tests. Maven selects the tests of a suite by their tags, and names the suite in the
+ * system property {@code paceline.suite}. Without that property, as in an IDE, all of them run.
  */
 public enum Suite {
   /** {@code mvn verify}: needs a JDK and 127.0.0.1, and is the same on every machine. */
   PORTABLE,
 
   /** {@code .ci/interop}: needs Linux, root and real programs, and fails if one is missing. */
-  INTEROP;
+  INTEROP,
+
+  /** {@code .ci/extended}: has the same needs, and is too slow to run for every change. */
+  EXTENDED;
+
+  private static final String RUNNING = System.getProperty("paceline.suite", "all");
 
   /** Whether this run includes the suite. */
   public boolean isRunning() {
-    String running = System.getProperty("paceline.suite", "both");
-    return running.equals("both") || running.equalsIgnoreCase(name());
+    return RUNNING.equals("all") || RUNNING.equalsIgnoreCase(name());
+  }
+
+  /**
+   * Returns the number of rounds for a {@link Randomized} test: {@code many} in the extended suite,
+   * and {@code few} otherwise. The system property {@code paceline.rounds} overrides both.
+   */
+  public static int rounds(int few, int many) {
+    boolean extended = RUNNING.equalsIgnoreCase(EXTENDED.name());
+    return Integer.getInteger("paceline.rounds", extended ? many : few);
   }
 
   /** The cases of a test in {@link BothSuites} that belong to this run. */

@@ -2,7 +2,6 @@ package io.paceline.benchmarks.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few rows of the matrix, once each, with the packaged sidecar in one cluster. */
-@Interop
 class FaultMatrixIT {
   private static final int NODES = 4;
 

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.tools.kubernetes.TimedOutput.Line;
 import io.paceline.tools.kubernetes.WebTraffic.Sample;
 import java.io.IOException;
@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * callers look up and call a service. It is one test, because each section builds on those before
  * it. It prints the times that it measures, and asserts none. README.md has its options.
  */
-@Interop
-@DisabledIfEnvironmentVariable(named = "NO_KUBERNETES", matches = ".+")
+@Extended
+@Tag("kubernetes")
 class KubernetesIT {
   private static final String FAMILY = System.getProperty("kubernetes.family", "ipv4");
   private static final boolean FAULTS = Boolean.getBoolean("kubernetes.faults");
@@ -250,7 +250,8 @@ class KubernetesIT {
     kill(node, killed);
     patiently().until(() -> cluster.shell(get.formatted(sidecar + ".restartCount")).equals("1"));
     String services =
-        "kubectl -n shop exec deployment/cart -c cart -- wget -qO- http://127.0.0.1:8500/v1/agent/services";
+        "kubectl -n shop exec deployment/cart -c cart -- wget -qO-"
+            + " http://127.0.0.1:8500/v1/agent/services";
     patiently().untilAsserted(() -> assertThat(cluster.shell(services)).contains("\"cart\""));
 
     cluster.shell("kubectl -n shop scale deployment cart --replicas 0");
@@ -411,7 +412,8 @@ class KubernetesIT {
 
   private String secrets() {
     return cluster.shell(
-        "kubectl -n paceline get secrets -l app.kubernetes.io/name=paceline -o jsonpath='{.items[*].data}' | sha256sum");
+        "kubectl -n paceline get secrets -l app.kubernetes.io/name=paceline -o"
+            + " jsonpath='{.items[*].data}' | sha256sum");
   }
 
   private Set<String> addresses(String pods) {

@@ -8,7 +8,7 @@ import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.lifeguard.Trial.Counts;
 import io.paceline.simulator.lifeguard.Trial.Detection;
 import io.paceline.simulator.report.Samples;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Guards the shipped failure detector with the reduced grid. */
-@Interop // too slow for the portable suite
+@Extended
 class LifeguardTest {
   // "Paceline as shipped" in `lifeguard --reduced --seed N`, for N from 1 to 10.
   private static final double FALSE_POSITIVES_MAX = limit(2, 3, 25, 1, 10, 0, 40, 2, 1, 3);

@@ -2,7 +2,7 @@ package io.paceline.simulator.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A simulator that finds no bugs proves nothing: these bugs must each be found by some seed. */
-@Interop // too slow for the portable suite
+@Extended
 class MutationTest {
   /** From here on, the rarest bugs show soon. */
   private static final int FIRST_SEED = 695;

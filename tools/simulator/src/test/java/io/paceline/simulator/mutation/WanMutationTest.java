@@ -2,14 +2,14 @@ package io.paceline.simulator.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Each checker of the swarm with several pools must find its bug. */
-@Interop // too slow for the portable suite
+@Extended
 final class WanMutationTest {
   private static final String WAN = "io.paceline.gossip.wan.engine.";
   private static final int SEEDS = 500;

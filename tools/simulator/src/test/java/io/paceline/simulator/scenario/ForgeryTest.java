@@ -14,6 +14,8 @@ import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.ForgeriesHeal;
 import io.paceline.simulator.check.ReachableIsNotHidden;
 import io.paceline.testing.Promise;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +25,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A member forges every field of every message, while the others change their services and restart.
- * {@code -Dforgery.seeds=N} runs more seeds, {@code -Dforgery.seed=N} one with its trace.
+ * {@code -Dpaceline.rounds=N} runs more seeds, {@code -Dforgery.seed=N} one with its trace.
  */
+@Randomized
 final class ForgeryTest {
   private static final Long ONLY_SEED = Long.getLong("forgery.seed");
   private static final int ATTACK_SECONDS = 20;
 
   static LongStream seeds() {
     return ONLY_SEED == null
-        ? LongStream.rangeClosed(1, Long.getLong("forgery.seeds", 20))
+        ? LongStream.rangeClosed(1, Suite.rounds(5, 200))
         : LongStream.of(ONLY_SEED);
   }
 

@@ -2,18 +2,16 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/**
- * Fresh seeds, in clusters of several sizes. More are run with {@code
- * -Dpaceline.simulator.seeds=N}.
- */
-@Interop // too slow for the portable suite
+/** Fresh seeds, in clusters of several sizes. More are run with {@code -Dpaceline.rounds=N}. */
+@Randomized
 class SwarmTest {
-  private static final int FRESH = Integer.getInteger("paceline.simulator.seeds", 150);
+  private static final int FRESH = Suite.rounds(10, 500);
   private static final Duration DURATION = Duration.ofMinutes(2);
 
   @Test
@@ -28,7 +26,7 @@ class SwarmTest {
 
   @Test
   void fresh_seeds_of_forty_nodes_pass() {
-    pass(40, FRESH / 20);
+    pass(40, Math.max(1, FRESH / 20));
   }
 
   private static void pass(int nodes, int seeds) {

@@ -3,16 +3,16 @@ package io.paceline.simulator.wan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.swarm.SwarmReport;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** More fresh seeds are run with {@code -Dpaceline.simulator.seeds=N}. */
-@Interop // too slow for the portable suite
+/** More fresh seeds are run with {@code -Dpaceline.rounds=N}. */
+@Extended
 final class WanSwarmTest {
-  private static final int FRESH = Integer.getInteger("paceline.simulator.seeds", 10);
+  private static final int FRESH = Integer.getInteger("paceline.rounds", 10);
 
   private static SwarmReport run(long seed) {
     return new WanSwarm(seed, 3 + (int) (seed % 2), 4, Duration.ofMinutes(1), null).run();

@@ -2,14 +2,12 @@ package io.paceline.benchmarks.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Half a round of the benchmark's rolling restart, at a low rate. */
-@Interop
 class RollingRestartIT {
   @Test
   void no_call_fails_while_a_process_of_each_kind_is_restarted() throws Exception {

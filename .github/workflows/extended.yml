@@ -1,0 +1,31 @@
+name: Extended tests
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  extended:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [slow, faults, kubernetes, frameworks, release, benchmarks, consumers, clients, jdk25, offline, fuzz]
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The programs are Debian's packages, and the tests create namespaces and containers. Kubernetes needs the machine's root cgroup.
+    container:
+      image: debian:12
+      options: --privileged --init --cgroupns=host
+    steps:
+      - run: apt-get update && apt-get install -y bzip2 git maven openjdk-17-jdk-headless procps
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/extended ${{ matrix.part }}
