@@ -162,7 +162,7 @@ CONF
 }
 
 start_paceline() {
-  start_agent "$1" "$root" "$jar" --dns-tls "127.0.0.1:$(($1 + 1))" --dns-tls-cert "$dir/tls.pem" --dns-tls-key "$dir/tls.key"
+  start_agent "$1" "$root" "$jar" --dns-tls "127.0.0.1:$(($1 + 1))" --dns-tls-cert-file "$dir/tls.pem" --dns-tls-key-file "$dir/tls.key"
 }
 
 start_baseline() {

@@ -77,7 +77,7 @@ class ConsulParityTest {
 
   @Test
   void consuls_own_limits_give_consuls_three_answers_without_tc() {
-    var likeConsul = ResponseConfig.builder().udpAnswerLimit(3).truncation(false).build();
+    var likeConsul = ResponseConfig.builder().recordLimit(3).truncation(false).build();
     var exchange =
         new WireExchange(
             DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load());

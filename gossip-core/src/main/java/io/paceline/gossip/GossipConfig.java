@@ -7,6 +7,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.collect.OrderedMap;
 import io.paceline.concurrent.Unloading;
+import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.EngineConfig;
@@ -75,8 +76,7 @@ public abstract class GossipConfig {
         .tuning(GossipTuning.lan().build())
         .leaveTimeout(Duration.ofSeconds(5))
         .keys(List.of())
-        .verifyIncoming(true)
-        .verifyOutgoing(true)
+        .encryption(Encryption.REQUIRE)
         .allowUnencrypted(false)
         .allow(List.of())
         .accept(JoinPolicy.ALL.accept())
@@ -133,11 +133,8 @@ public abstract class GossipConfig {
   /** How long {@link GossipNode#close} waits for the drain, and then for the leave. */
   public abstract Duration leaveTimeout();
 
-  /** Whether a node with keys rejects unencrypted messages. */
-  public abstract boolean verifyIncoming();
-
-  /** Whether a node with keys encrypts its messages. */
-  public abstract boolean verifyOutgoing();
+  /** How far a node with keys encrypts its gossip. */
+  public abstract Encryption encryption();
 
   /** Whether unencrypted gossip is allowed on a non-loopback address. */
   public abstract boolean allowUnencrypted();
@@ -183,7 +180,7 @@ public abstract class GossipConfig {
   // ---- the settings of each layer ----
 
   final GossipSecurity security() {
-    return new GossipSecurity(keys(), verifyIncoming(), verifyOutgoing(), allowUnencrypted());
+    return new GossipSecurity(keys(), encryption(), allowUnencrypted());
   }
 
   final JoinPolicy joinPolicy() {
@@ -204,7 +201,7 @@ public abstract class GossipConfig {
     return EngineConfig.builder(name(), address, announced(tags(), wanPort), tuning().swim())
         .serf(serf())
         .joinPolicy(joinPolicy())
-        .authenticated(hasKeys && verifyIncoming());
+        .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
   }
 
   final NettyDriver.Settings driver(Optional<Keyring> keyring) {
@@ -213,8 +210,8 @@ public abstract class GossipConfig {
             label().orElse(""),
             keyring.orElse(null),
             compression(),
-            verifyIncoming(),
-            verifyOutgoing());
+            encryption() == Encryption.REQUIRE,
+            encryption() != Encryption.ACCEPT);
     return new NettyDriver.Settings(
         name(), bind(), wire, tuning().streamTimeout(), joinPolicy()::allows, providers());
   }
@@ -290,7 +287,7 @@ public abstract class GossipConfig {
 
   /** Otherwise all unprotected clusters of a network would become one. */
   private void requireSeparable(SeedProvider provider) {
-    boolean encrypted = !keys().isEmpty() && verifyIncoming() && verifyOutgoing();
+    boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
     boolean separate = encrypted || label().isPresent() || bind().getAddress().isLoopbackAddress();
     if (provider.listsOtherClusters() && !separate) {
       throw new IllegalArgumentException(
@@ -411,9 +408,9 @@ public abstract class GossipConfig {
                 + seed
                 + " is on another host, but the node is bound to "
                 + bound.getHostAddress()
-                + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file FILE."
-                + " With Paceline.builder(), set a key and do not bind to loopback."
-                + " With a GossipConfig, add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
+                + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
+                + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With a"
+                + " GossipConfig, add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
       }
     }
   }
@@ -511,17 +508,10 @@ public abstract class GossipConfig {
     }
 
     /**
-     * Whether to reject unencrypted messages. Default: true. Disable it only while migrating a
-     * cluster to encryption: on all nodes, add keys with both checks off, then enable {@code
-     * verifyOutgoing}, then this check.
+     * How far a node with keys encrypts its gossip. Default: {@link Encryption#REQUIRE}. Lower it
+     * only while you encrypt a running cluster.
      */
-    public abstract Builder verifyIncoming(boolean value);
-
-    /**
-     * Whether to encrypt outgoing messages. Default: true. Disable it only while migrating a
-     * cluster to encryption; see {@link #verifyIncoming}.
-     */
-    public abstract Builder verifyOutgoing(boolean value);
+    public abstract Builder encryption(Encryption value);
 
     /** Accepts packets, streams and members only from these CIDR blocks. */
     public abstract Builder allow(List<Cidr> value);
@@ -541,8 +531,8 @@ public abstract class GossipConfig {
     public abstract Builder merge(Predicate<List<Member>> value);
 
     /**
-     * Required to listen on a non-loopback address without a key, or with {@code verifyIncoming} or
-     * {@code verifyOutgoing} off.
+     * Allows a non-loopback address although there is no key, or {@link #encryption} is not {@code
+     * REQUIRE}. Default: false.
      */
     public abstract Builder allowUnencrypted(boolean value);
 

@@ -3,10 +3,13 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.testing.Promise;
+import io.paceline.gossip.wire.WireOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,8 +33,7 @@ final class GossipConfigTest {
     GossipConfig changed =
         GossipConfig.lan("b")
             .key(new byte[16])
-            .verifyIncoming(false)
-            .verifyOutgoing(false)
+            .encryption(Encryption.ACCEPT)
             .accept(member -> true)
             .merge(members -> true)
             .allow(List.of(Cidr.parse("127.0.0.0/8")))
@@ -51,14 +53,19 @@ final class GossipConfigTest {
 
   @Test
   @Promise("G5")
-  void a_key_without_verification_counts_as_unencrypted() {
+  void a_key_that_is_not_required_counts_as_unencrypted() {
     GossipConfig.Builder keyed = GossipConfig.lan("a").bind("0.0.0.0", 7946).key(new byte[16]);
 
-    assertRefused(keyed.verifyIncoming(false), "with verifyIncoming or verifyOutgoing off");
-    assertRefused(keyed.verifyIncoming(true).verifyOutgoing(false), "verifyOutgoing off");
-    assertThat(keyed.allowUnencrypted(true).build().security().verifyOutgoing()).isFalse();
-    assertThat(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build())
-        .isEqualTo(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build());
+    assertRefused(keyed.encryption(Encryption.SEND), "with encryption SEND");
+    assertRefused(keyed.encryption(Encryption.ACCEPT), "with encryption ACCEPT");
+    assertThat(keyed.allowUnencrypted(true).build().driver(Optional.empty()).wire())
+        .extracting(WireOptions::verifyIncoming, WireOptions::verifyOutgoing)
+        .containsExactly(false, false);
+    assertThat(keyed.encryption(Encryption.SEND).build().driver(Optional.empty()).wire())
+        .extracting(WireOptions::verifyIncoming, WireOptions::verifyOutgoing)
+        .containsExactly(false, true);
+    assertThat(GossipConfig.lan("a").key(new byte[16]).encryption(Encryption.SEND).build())
+        .isEqualTo(GossipConfig.lan("a").key(new byte[16]).encryption(Encryption.SEND).build());
   }
 
   @Test

@@ -36,6 +36,7 @@ public abstract class DnsConfig {
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8600))
         .eventLoops(Math.min(4, Runtime.getRuntime().availableProcessors()))
         .domain("consul.")
+        .alternativeDomains(List.of())
         .reverseZones(List.of())
         .datacenter("dc1")
         .allowStale(true)
@@ -63,8 +64,8 @@ public abstract class DnsConfig {
   /** The zone with Consul's names. */
   public abstract String domain();
 
-  /** A second name of the {@link #domain}. */
-  public abstract Optional<String> alternativeDomain();
+  /** Further names of the {@link #domain}. */
+  public abstract List<String> alternativeDomains();
 
   /** The zones for DNS service discovery (RFC 6763). */
   public List<String> browsingDomains() {
@@ -123,11 +124,7 @@ public abstract class DnsConfig {
     Arguments.notNegative("maximum staleness", maxStale());
 
     List<Name> zones =
-        Stream.of(
-                List.of(domain()),
-                alternativeDomain().stream().toList(),
-                browsingDomains(),
-                reverseZones())
+        Stream.of(List.of(domain()), alternativeDomains(), browsingDomains(), reverseZones())
             .flatMap(List::stream)
             .map(Labels::absolute)
             .toList();
@@ -174,8 +171,8 @@ public abstract class DnsConfig {
     /** Default: {@code consul.} */
     public abstract Builder domain(String value);
 
-    /** Consul's {@code alt_domain}. Default: none. */
-    public abstract Builder alternativeDomain(String value);
+    /** Further domains that get the same answers (Consul: {@code alt_domain}). Default: none. */
+    public abstract Builder alternativeDomains(List<String> value);
 
     /** Default: {@code dnssd} below the domain, so that one forwarding rule covers both. */
     public Builder browsingDomains(List<String> value) {
@@ -229,7 +226,7 @@ public abstract class DnsConfig {
      */
     public DnsConfig build() {
       domain(zone(domain()));
-      alternativeDomain().map(DnsConfig::zone).ifPresent(this::alternativeDomain);
+      alternativeDomains(zones(alternativeDomains()));
       configuredBrowsingDomains().map(DnsConfig::zones).ifPresent(this::browsingDomains);
       reverseZones(zones(reverseZones()));
 
@@ -242,7 +239,7 @@ public abstract class DnsConfig {
 
     abstract String domain();
 
-    abstract Optional<String> alternativeDomain();
+    abstract List<String> alternativeDomains();
 
     abstract Optional<List<String>> configuredBrowsingDomains();
 

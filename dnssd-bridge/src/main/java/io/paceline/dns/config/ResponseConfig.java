@@ -3,13 +3,7 @@ package io.paceline.dns.config;
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 
-/**
- * The contents of responses. The defaults follow the RFCs where Consul does not. Immutable.
- *
- * <p>Limits are positive; {@link Integer#MAX_VALUE} allows as many records as fit. Beyond a record
- * limit each client gets a stable subset, and the subsets are spread evenly across clients. BIND
- * rejects more than 100 records of a type by default ({@code max-records-per-type}).
- */
+/** The contents of responses. The defaults follow the RFCs where Consul does not. Immutable. */
 @AutoValue
 public abstract class ResponseConfig {
   private static final int RECORD_LIMIT = 100;
@@ -20,11 +14,7 @@ public abstract class ResponseConfig {
   public static Builder builder() {
     return new AutoValue_ResponseConfig.Builder()
         .onlyPassing(false)
-        .aRecordLimit(RECORD_LIMIT)
-        .srvRecordLimit(RECORD_LIMIT)
-        .ptrRecordLimit(RECORD_LIMIT)
-        .txtRecordLimit(RECORD_LIMIT)
-        .udpAnswerLimit(Integer.MAX_VALUE)
+        .recordLimit(RECORD_LIMIT)
         .truncation(true)
         .nodeMetaTxt(true)
         .txtTagsAndMeta(false)
@@ -37,20 +27,8 @@ public abstract class ResponseConfig {
   /** Whether instances with a warning are omitted as well as critical ones. */
   public abstract boolean onlyPassing();
 
-  /** The maximum number of A or AAAA records in a response. */
-  public abstract int aRecordLimit();
-
-  /** The maximum number of SRV records in a response, and of TXT records at a service's name. */
-  public abstract int srvRecordLimit();
-
-  /** The maximum number of PTR records in a response. */
-  public abstract int ptrRecordLimit();
-
-  /** The maximum number of TXT records with a node's meta in a response. */
-  public abstract int txtRecordLimit();
-
-  /** The maximum number of answer records over UDP without EDNS. */
-  public abstract int udpAnswerLimit();
+  /** The maximum number of records of one type in a response. */
+  public abstract int recordLimit();
 
   /** Whether a truncated response has the TC flag (RFC 2181 section 9). */
   public abstract boolean truncation();
@@ -75,23 +53,13 @@ public abstract class ResponseConfig {
     /** Omits instances with a warning (Consul: {@code only_passing}). Default: false. */
     public abstract Builder onlyPassing(boolean value);
 
-    /** Limits A or AAAA records (Consul: {@code a_record_limit}). Default: 100. */
-    public abstract Builder aRecordLimit(int value);
-
-    /** Limits SRV records, and the TXT records that describe the same instances. Default: 100. */
-    public abstract Builder srvRecordLimit(int value);
-
-    /** Limits PTR records. Default: 100. */
-    public abstract Builder ptrRecordLimit(int value);
-
-    /** Limits the TXT records with a node's meta. Default: 100. */
-    public abstract Builder txtRecordLimit(int value);
-
     /**
-     * Limits answer records over UDP without EDNS (Consul: {@code udp_answer_limit}). Default: as
-     * many as fit; Consul's is 3.
+     * Limits the records of one type in a response, like Consul's {@code a_record_limit} does for
+     * addresses. It must be positive; {@link Integer#MAX_VALUE} allows as many as fit. Beyond the
+     * limit each client gets a stable subset, and the subsets are spread evenly across clients.
+     * Default: 100, the most that BIND accepts by default ({@code max-records-per-type}).
      */
-    public abstract Builder udpAnswerLimit(int value);
+    public abstract Builder recordLimit(int value);
 
     /**
      * Sets TC in truncated responses (Consul: {@code enable_truncate}). Without it, clients cannot
@@ -121,11 +89,7 @@ public abstract class ResponseConfig {
      */
     public ResponseConfig build() {
       ResponseConfig config = autoBuild();
-      Arguments.positive("A record limit", config.aRecordLimit());
-      Arguments.positive("SRV record limit", config.srvRecordLimit());
-      Arguments.positive("PTR record limit", config.ptrRecordLimit());
-      Arguments.positive("TXT record limit", config.txtRecordLimit());
-      Arguments.positive("UDP answer limit", config.udpAnswerLimit());
+      Arguments.positive("record limit", config.recordLimit());
       int payload = config.udpPayloadMax();
       Arguments.require(
           payload >= 512 && payload <= 65_507, "UDP payload size", payload, "be 512 to 65507");

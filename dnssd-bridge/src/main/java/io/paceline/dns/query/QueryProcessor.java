@@ -343,12 +343,10 @@ public final class QueryProcessor {
     int ednsBytes = edns.bytes(query, extendedError);
     int wanted = out.size() - start + response.sectionBytes + ednsBytes;
     int bytesMax = bytesMax(query, wanted, nowSeconds) - ednsBytes;
-    boolean plain = !query.edns && !query.overTcp;
-    int answersMax = plain ? Math.min(response.limit, settings.udpAnswerLimit()) : response.limit;
-    if (!writer.write(response, out, start, bytesMax, answersMax, serial)) {
+    if (!writer.write(response, out, start, bytesMax, response.limit, serial)) {
       query.subnetScope = query.subnetSource(); // another client gets other instances
       double offset = subsetOffset.of(query, catalog.snapshot());
-      writer.writeSubset(response, out, start, bytesMax, answersMax, offset, serial);
+      writer.writeSubset(response, out, start, bytesMax, response.limit, offset, serial);
     }
 
     edns.write(query, response.rcode, extendedError, nowSeconds, out);

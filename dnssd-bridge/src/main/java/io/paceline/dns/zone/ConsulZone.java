@@ -233,11 +233,6 @@ final class ConsulZone implements Zone {
     }
 
     @Override
-    public int limit(int type, ResponseConfig config) {
-      return all.limit(type, config);
-    }
-
-    @Override
     public @Nullable CacheDependency dependency() {
       return all.dependency();
     }

@@ -60,8 +60,8 @@ public final class DnsResponder {
     List<Zone> zones = new ArrayList<>();
     zones.add(new ConsulZone(Labels.absolute(config.domain()), config, hosts));
     config
-        .alternativeDomain()
-        .ifPresent(d -> zones.add(new ConsulZone(Labels.absolute(d), config, hosts)));
+        .alternativeDomains()
+        .forEach(d -> zones.add(new ConsulZone(Labels.absolute(d), config, hosts)));
     config
         .browsingDomains()
         .forEach(d -> zones.add(new BrowsingZone(Labels.absolute(d), config, hosts)));
@@ -181,7 +181,7 @@ public final class DnsResponder {
     var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
-      return targets.follow(alias, NameRecords.configuredLimit(type, settings), origin.length());
+      return targets.follow(alias, settings.recordLimit(), origin.length());
     }
     List<Record> additional = new ArrayList<>(set.additional());
     additional.addAll(targets.addresses(records, additional));
@@ -198,7 +198,7 @@ public final class DnsResponder {
         List.of(),
         records,
         set.weights(),
-        found.limit(type, settings),
+        settings.recordLimit(),
         beside,
         additional,
         null,
@@ -212,7 +212,7 @@ public final class DnsResponder {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
       List<Record> all = found.of(type).records();
-      List<Record> more = all.subList(0, Math.min(all.size(), found.limit(type, settings)));
+      List<Record> more = all.subList(0, Math.min(all.size(), settings.recordLimit()));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {
         break;

@@ -71,12 +71,6 @@ public final class ServiceRecords implements NameRecords {
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
   }
 
-  /** TXT has the limit of SRV, so that both describe the same instances. */
-  @Override
-  public int limit(int type, ResponseConfig config) {
-    return NameRecords.configuredLimit(type == Type.TXT ? Type.SRV : type, config);
-  }
-
   /** Instances that share an address share a record, which comes first as often as they all. */
   private RecordSet addressesOrAlias(int type) {
     Map<Record, Integer> sums = new LinkedHashMap<>();
@@ -145,7 +139,7 @@ public final class ServiceRecords implements NameRecords {
    */
   private RecordSet txtRecords() {
     List<Server> all = servers();
-    boolean limited = all.size() > Math.min(settings.srvRecordLimit(), settings.udpAnswerLimit());
+    boolean limited = all.size() > settings.recordLimit();
     Map<Record, Integer> records = new LinkedHashMap<>();
     for (Server server : limited ? onePerEndpoint(all) : all) {
       Record txt =

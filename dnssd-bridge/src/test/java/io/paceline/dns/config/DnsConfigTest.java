@@ -21,11 +21,7 @@ class DnsConfigTest {
     var responses =
         ResponseConfig.builder()
             .onlyPassing(true)
-            .aRecordLimit(1)
-            .srvRecordLimit(2)
-            .ptrRecordLimit(3)
-            .txtRecordLimit(4)
-            .udpAnswerLimit(5)
+            .recordLimit(1)
             .truncation(false)
             .nodeMetaTxt(false)
             .txtTagsAndMeta(true)
@@ -51,7 +47,7 @@ class DnsConfigTest {
             .bind(address)
             .eventLoops(7)
             .domain("a")
-            .alternativeDomain("b")
+            .alternativeDomains(List.of("b"))
             .browsingDomains(List.of("c"))
             .reverseZones(List.of("10.in-addr.arpa"))
             .datacenter("dc2")
@@ -94,7 +90,7 @@ class DnsConfigTest {
     rejects(DnsConfig.builder().node("")::build, "must not be empty");
 
     rejects(TtlConfig.builder().node(MINUTE.negated())::build, "node TTL (PT-1M)");
-    rejects(ResponseConfig.builder().srvRecordLimit(0)::build, "(0) must be positive");
+    rejects(ResponseConfig.builder().recordLimit(0)::build, "(0) must be positive");
     rejects(ResponseConfig.builder().udpPayloadMax(511)::build, "(511) must be 512 to 65507");
     rejects(RecursorConfig.builder().timeout(Duration.ZERO)::build, "must be positive");
     rejects(ClientLimits.builder().idleTimeout(Duration.ofMinutes(61))::build, "1 ms to 1 h");
@@ -102,7 +98,8 @@ class DnsConfigTest {
 
   @Test
   void build_rejects_conflicting_settings() {
-    rejects(DnsConfig.builder().alternativeDomain("CONSUL")::build, "is configured twice");
+    rejects(
+        DnsConfig.builder().alternativeDomains(List.of("CONSUL"))::build, "is configured twice");
     rejects(
         ClientLimits.builder().connectionsMax(1).connectionsPerAddressMax(2)::build,
         "(2) must not exceed the total limit (1)");

@@ -165,23 +165,16 @@ class LargeServiceTest {
   }
 
   @Test
-  void each_type_has_its_own_limit() {
-    var settings =
-        ResponseConfig.builder()
-            .aRecordLimit(7)
-            .srvRecordLimit(Integer.MAX_VALUE)
-            .ptrRecordLimit(3)
-            .txtRecordLimit(2)
-            .build();
+  void the_record_limit_applies_to_every_type() {
+    var settings = ResponseConfig.builder().recordLimit(2).build();
     var limited = new WireExchange(DnsConfig.builder().responses(settings).build(), catalog);
-    Map<Integer, Integer> expected = Map.of(Type.A, 7, Type.SRV, INSTANCES, Type.TXT, INSTANCES);
-    expected.forEach(
-        (type, count) ->
-            assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
-                .as(Type.string(type))
-                .hasSize(count));
+    for (int type : List.of(Type.A, Type.SRV, Type.TXT)) {
+      assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
+          .as(Type.string(type))
+          .hasSize(2);
+    }
     Message listed = limited.tcp(WireExchange.query("_web._tcp.dnssd.consul", Type.PTR));
-    assertThat(listed.getSection(Section.ANSWER)).hasSize(3);
+    assertThat(listed.getSection(Section.ANSWER)).hasSize(2);
     catalog.node("n2", "10.0.0.2", Map.of("a", "1", "b", "2", "c", "3"));
     Message meta = limited.tcp(WireExchange.query("n2.node.consul", Type.TXT));
     assertThat(meta.getSection(Section.ANSWER)).hasSize(2);

@@ -196,11 +196,7 @@ class ResponseCacheTest {
 
   @Test
   void owners_are_uncompressed_where_a_pointer_does_not_reach() {
-    var all =
-        ResponseConfig.builder()
-            .srvRecordLimit(Integer.MAX_VALUE)
-            .ptrRecordLimit(Integer.MAX_VALUE)
-            .build();
+    var all = ResponseConfig.builder().recordLimit(Integer.MAX_VALUE).build();
     var unlimited = new WireExchange(DnsConfig.builder().responses(all).build(), catalog);
     int instances = 600; // the last answer records are beyond 16,383 bytes
     for (int i = 0; i < instances; i++) {

@@ -231,7 +231,7 @@ class SelectionTest {
   void clients_of_a_limited_response_are_divided_by_weight() throws Exception {
     catalog.instance(web(1).weights(Weights.of(9, 1)).address("10.9.0.1"));
     catalog.instance(web(2).weights(Weights.of(1, 1)).address("10.9.0.2"));
-    var settings = ResponseConfig.builder().aRecordLimit(1).build();
+    var settings = ResponseConfig.builder().recordLimit(1).build();
     server = server(config -> config.responses(settings));
     List<String> given = new ArrayList<>();
     for (int i = 0; i < 250; i++) {

@@ -239,10 +239,8 @@ class ServiceTxtTest {
     }
 
     assertSameSubsets(server, true, 100);
-    assertSameSubsets(
-        server(ResponseConfig.builder().srvRecordLimit(7).txtRecordLimit(2)), true, 7);
-    assertSameSubsets(
-        server(ResponseConfig.builder().srvRecordLimit(500).udpAnswerLimit(3)), false, 3);
+    assertSameSubsets(server(ResponseConfig.builder().recordLimit(7)), true, 7);
+    assertSameSubsets(server(ResponseConfig.builder().recordLimit(3)), false, 3);
   }
 
   private static void assertSameSubsets(WireExchange server, boolean tcp, int size)
@@ -291,7 +289,7 @@ class ServiceTxtTest {
   @Test
   void any_has_txt_only_over_tcp_and_for_the_same_instances_as_srv() {
     catalog.instance(web(80)).instance(web(81)).instance(web(82));
-    WireExchange limited = server(ResponseConfig.builder().srvRecordLimit(2));
+    WireExchange limited = server(ResponseConfig.builder().recordLimit(2));
 
     for (String name : List.of(WEB, "_web._tcp.consul")) {
       Message all = limited.tcp(WireExchange.query(name, Type.ANY));

@@ -78,12 +78,12 @@ public final class DatacenterLab {
 
   /** Starts a datacenter with a link to each earlier one. */
   private Peer start(String datacenter, Duration roundTrip) throws IOException {
-    List<String> options = new ArrayList<>(List.of("--dc", datacenter, "--export", "web"));
+    List<String> options = new ArrayList<>(List.of("--dc", datacenter, "--wan-export", "web"));
     options.addAll(List.of("--wan-bind", "127.0.0.1:0", "--wan-join-only")); // only by the relays
     for (Map.Entry<String, Peer> earlier : agents.entrySet()) {
       SlowLink link = new SlowLink(earlier.getValue().wanPort(), roundTrip);
       links.put(Set.of(earlier.getKey(), datacenter), link);
-      options.addAll(List.of("--join-wan", "127.0.0.1:" + link.port()));
+      options.addAll(List.of("--wan-join", "127.0.0.1:" + link.port()));
     }
     Peer agent = Peer.start("agent-" + (agents.size() + 1), options);
     agent.register("web", WEB_PORT);

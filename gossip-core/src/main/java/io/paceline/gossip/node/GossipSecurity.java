@@ -1,6 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.Encryption;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -12,14 +13,11 @@ import org.slf4j.LoggerFactory;
  *
  * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without keys, gossip is
  *     unencrypted and any host that reaches the port can join
- * @param verifyIncoming with keys, reject unencrypted messages; if off, any host can still join
- * @param verifyOutgoing with keys, encrypt outgoing messages; if off, they can still be read in
- *     transit
- * @param allowUnencrypted allows gossip on non-loopback addresses without keys or with either check
- *     off
+ * @param encryption how far the keys are used
+ * @param allowUnencrypted allows gossip on non-loopback addresses without keys, or while encryption
+ *     is not required
  */
-public record GossipSecurity(
-    List<Bytes> keys, boolean verifyIncoming, boolean verifyOutgoing, boolean allowUnencrypted) {
+public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean allowUnencrypted) {
 
   private static final Logger LOG = LoggerFactory.getLogger(GossipSecurity.class);
 
@@ -38,7 +36,7 @@ public record GossipSecurity(
 
   /** Whether a host without the key can read gossip or join. */
   private boolean isOpen(boolean hasKeys) {
-    return !hasKeys || !verifyIncoming || !verifyOutgoing;
+    return !hasKeys || encryption != Encryption.REQUIRE;
   }
 
   /** Rejects open gossip on an address that other hosts can reach, unless it is allowed. */
@@ -49,10 +47,10 @@ public record GossipSecurity(
       throw new IllegalArgumentException(
           "gossip on "
               + bind.getAddress().getHostAddress()
-              + (hasKeys ? " with verifyIncoming or verifyOutgoing off" : " without a key")
+              + (hasKeys ? " with encryption " + encryption : " without a key")
               + " can be read or joined by any host that reaches it:"
               + (hasKeys
-                  ? " turn both on, or set allowUnencrypted"
+                  ? " require encryption, or set allowUnencrypted"
                   : " set a key, or set allowUnencrypted"));
     }
   }
@@ -74,14 +72,14 @@ public record GossipSecurity(
       risk =
           "IS NOT ENCRYPTED: any host that reaches this port can read all gossip, join,"
               + " and impersonate members";
-    } else if (verifyOutgoing) {
+    } else if (encryption == Encryption.SEND) {
       risk =
           "ACCEPTS UNENCRYPTED MESSAGES: any host that reaches this port can join and impersonate"
-              + " members until verifyIncoming is on";
+              + " members until encryption is required";
     } else {
       risk =
-          "IS SENT UNENCRYPTED: any host on the network path can read it until verifyOutgoing is on"
-              + (verifyIncoming ? "" : ", and join until verifyIncoming is on");
+          "IS SENT UNENCRYPTED: any host on the network path can read it, and join until"
+              + " encryption is required";
     }
     return Optional.of(risk);
   }

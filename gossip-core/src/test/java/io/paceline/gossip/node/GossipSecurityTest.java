@@ -3,6 +3,7 @@ package io.paceline.gossip.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Promise;
+import io.paceline.gossip.cluster.Encryption;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -11,15 +12,13 @@ final class GossipSecurityTest {
   @Test
   @Promise("G5")
   void the_plaintext_warning_names_each_risk() {
-    assertThat(risk(false, true, true).orElseThrow()).contains("NOT ENCRYPTED", "join");
-    assertThat(risk(true, false, true).orElseThrow())
-        .contains("ACCEPTS UNENCRYPTED", "verifyIncoming");
-    assertThat(risk(true, true, false).orElseThrow()).contains("SENT UNENCRYPTED");
-    assertThat(risk(true, false, false).orElseThrow()).contains("verifyOutgoing", "verifyIncoming");
-    assertThat(risk(true, true, true)).isEmpty();
+    assertThat(risk(false, Encryption.REQUIRE).orElseThrow()).contains("NOT ENCRYPTED", "join");
+    assertThat(risk(true, Encryption.SEND).orElseThrow()).contains("ACCEPTS UNENCRYPTED", "join");
+    assertThat(risk(true, Encryption.ACCEPT).orElseThrow()).contains("SENT UNENCRYPTED", "join");
+    assertThat(risk(true, Encryption.REQUIRE)).isEmpty();
   }
 
-  private static Optional<String> risk(boolean keys, boolean incoming, boolean outgoing) {
-    return new GossipSecurity(List.of(), incoming, outgoing, true).risk(keys);
+  private static Optional<String> risk(boolean keys, Encryption encryption) {
+    return new GossipSecurity(List.of(), encryption, true).risk(keys);
   }
 }

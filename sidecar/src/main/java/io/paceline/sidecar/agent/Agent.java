@@ -238,7 +238,7 @@ public final class Agent implements AutoCloseable {
   /** Completes with one message per error. */
   private CompletableFuture<List<String>> reload() {
     if (defined.isEmpty() && secrets.isEmpty()) {
-      log.info("nothing to reload: there is no --service-dir, token file or --dns-update-key");
+      log.info("nothing to reload: there is no --service-dir, token file or --dns-update-key-file");
     }
     return defined
         .map(DefinedServices::reload)

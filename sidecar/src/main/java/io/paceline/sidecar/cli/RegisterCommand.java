@@ -83,7 +83,7 @@ final class RegisterCommand implements Callable<Integer> {
       defaultValue = "tcp")
   private String transport = "tcp";
 
-  @Option(names = "--export", description = "share this instance with linked datacenters")
+  @Option(names = "--wan-export", description = "share this instance with linked datacenters")
   private boolean export;
 
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -106,7 +106,7 @@ public final class ConsulOptions {
   private @Nullable String tlsServerName;
 
   @Option(
-      names = "--consul-dns",
+      names = "--catalog-source",
       paramLabel = "gossip|consul|both",
       description = "which catalog the agent answers DNS and HTTP from (default: ${DEFAULT-VALUE})")
   private String source = "both";
@@ -287,7 +287,7 @@ public final class ConsulOptions {
       case "both" -> AgentlessConfig.Source.BOTH;
       default ->
           throw new IllegalArgumentException(
-              "--consul-dns must be gossip, consul or both, not \"" + source + "\"");
+              "--catalog-source must be gossip, consul or both, not \"" + source + "\"");
     };
   }
 

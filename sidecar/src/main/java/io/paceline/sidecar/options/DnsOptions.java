@@ -51,12 +51,12 @@ public final class DnsOptions {
       paramLabel = "ADDRESS[:PORT]",
       description = {
         "address for DNS over TLS (default: off)",
-        "The default port is 853. It requires --dns-tls-cert and --dns-tls-key."
+        "The default port is 853. It requires --dns-tls-cert-file and --dns-tls-key-file."
       })
   private @Nullable String tlsBind;
 
   @Option(
-      names = "--dns-tls-cert",
+      names = "--dns-tls-cert-file",
       paramLabel = "FILE",
       description = {
         "certificate chain for DNS over TLS, in PEM format",
@@ -65,10 +65,10 @@ public final class DnsOptions {
   private @Nullable Path certificateFile;
 
   @Option(
-      names = "--dns-tls-key",
+      names = "--dns-tls-key-file",
       paramLabel = "FILE",
       description = {
-        "private key of --dns-tls-cert, in PEM format",
+        "private key of --dns-tls-cert-file, in PEM format",
         "The file must have mode 0600."
       })
   private @Nullable Path keyFile;
@@ -76,14 +76,9 @@ public final class DnsOptions {
   @Option(
       names = "--dns-domain",
       paramLabel = "NAME",
-      description = "domain that the agent answers for (default: ${DEFAULT-VALUE})")
-  private String domain = "consul";
-
-  @Option(
-      names = "--dns-alt-domain",
-      paramLabel = "NAME",
-      description = "second domain that gets the same answers")
-  private @Nullable String alternativeDomain;
+      split = ",",
+      description = "domains that the agent answers for (default: consul)")
+  private List<String> domains = List.of("consul");
 
   @Option(
       names = "--dns-only-passing",
@@ -127,7 +122,7 @@ public final class DnsOptions {
         "whether DNS answers from a stale catalog (default: true)",
         "A catalog is stale while the agent is cut off from its peers, from Consul or"
             + " from a linked datacenter. With 'false', the response is then SERVFAIL. The"
-            + " default is 'false' if --consul-dns is 'consul' and --consul-consistency is not"
+            + " default is 'false' if --catalog-source is 'consul' and --consul-consistency is not"
             + " 'stale'."
       })
   private @Nullable Boolean allowStale;
@@ -150,7 +145,7 @@ public final class DnsOptions {
   private List<String> recursors = List.of();
 
   @Option(
-      names = "--dns-update-key",
+      names = "--dns-update-key-file",
       paramLabel = "FILE",
       split = ",",
       description = {
@@ -170,54 +165,14 @@ public final class DnsOptions {
   private @Nullable Duration updateLease;
 
   @Option(
-      names = "--dns-udp-answer-limit",
+      names = "--dns-record-limit",
       paramLabel = "COUNT",
       converter = Limit.class,
       description = {
-        "maximum number of records in a UDP response without EDNS (default: 0)",
-        "With '0', the response has as many records as fit."
-      })
-  private @Nullable Integer udpAnswerLimit;
-
-  @Option(
-      names = "--dns-a-record-limit",
-      paramLabel = "COUNT",
-      converter = Limit.class,
-      description = {
-        "maximum number of A or AAAA records in a response (default: 100)",
+        "maximum number of records of one type in a response (default: 100)",
         "'0' means no limit. The default is the largest number that BIND accepts."
       })
-  private @Nullable Integer aRecordLimit;
-
-  @Option(
-      names = "--dns-srv-record-limit",
-      paramLabel = "COUNT",
-      converter = Limit.class,
-      description = {
-        "maximum number of SRV records in a response (default: 100)",
-        "It also limits the TXT records of a service. '0' means no limit."
-      })
-  private @Nullable Integer srvRecordLimit;
-
-  @Option(
-      names = "--dns-ptr-record-limit",
-      paramLabel = "COUNT",
-      converter = Limit.class,
-      description = {
-        "maximum number of PTR records in a response (default: 100)",
-        "'0' means no limit."
-      })
-  private @Nullable Integer ptrRecordLimit;
-
-  @Option(
-      names = "--dns-txt-record-limit",
-      paramLabel = "COUNT",
-      converter = Limit.class,
-      description = {
-        "maximum number of TXT records of a node in a response (default: 100)",
-        "'0' means no limit."
-      })
-  private @Nullable Integer txtRecordLimit;
+  private @Nullable Integer recordLimit;
 
   @Option(
       names = "--dns-txt-tags-and-meta",
@@ -260,7 +215,7 @@ public final class DnsOptions {
   }
 
   public String domain() {
-    return domain;
+    return domains.get(0);
   }
 
   /** The address as it was given; it may name an interface or a block. */
@@ -280,7 +235,8 @@ public final class DnsOptions {
         DnsConfig.builder()
             .bind(localAddress("--dns", bind, PORT))
             .eventLoops(1)
-            .domain(domain)
+            .domain(domain())
+            .alternativeDomains(domains.subList(1, domains.size()))
             .ttls(ttls())
             .responses(responses())
             .selection(selection())
@@ -289,7 +245,6 @@ public final class DnsOptions {
             .recursors(recursors())
             .updates(updates())
             .clientLimits(clientLimits.build());
-    ifGiven(alternativeDomain, config::alternativeDomain);
     ifGiven(maxStale, config::maxStale);
     tls().ifPresent(config::tls);
     return config.build();
@@ -310,7 +265,7 @@ public final class DnsOptions {
     }
     if (tlsBind == null || certificateFile == null || keyFile == null) {
       throw new IllegalArgumentException(
-          "--dns-tls, --dns-tls-cert and --dns-tls-key must be given together");
+          "--dns-tls, --dns-tls-cert-file and --dns-tls-key-file must be given together");
     }
     InetSocketAddress address = localAddress("--dns-tls", tlsBind, DnsTlsConfig.DEFAULT_PORT);
     onTlsFiles.accept(new TlsFiles(certificateFile, keyFile).read()); // before any port is bound
@@ -327,11 +282,7 @@ public final class DnsOptions {
   private ResponseConfig responses() {
     ResponseConfig.Builder responses =
         ResponseConfig.builder().onlyPassing(onlyPassing).txtTagsAndMeta(txtTagsAndMeta);
-    ifGiven(udpAnswerLimit, responses::udpAnswerLimit);
-    ifGiven(aRecordLimit, responses::aRecordLimit);
-    ifGiven(srvRecordLimit, responses::srvRecordLimit);
-    ifGiven(ptrRecordLimit, responses::ptrRecordLimit);
-    ifGiven(txtRecordLimit, responses::txtRecordLimit);
+    ifGiven(recordLimit, responses::recordLimit);
     return responses.build();
   }
 
@@ -365,7 +316,7 @@ public final class DnsOptions {
       return updates.build();
     }
     if (updateKeyFiles.isEmpty()) {
-      throw new IllegalArgumentException("--dns-update-lease needs --dns-update-key");
+      throw new IllegalArgumentException("--dns-update-lease needs --dns-update-key-file");
     }
     return (updateLease.isZero() ? updates.noDefaultLease() : updates.defaultLease(updateLease))
         .build();

@@ -29,7 +29,7 @@ public final class HttpOptions {
   private String bind = DEFAULT_ADDRESS;
 
   @Option(
-      names = "--http-cert",
+      names = "--http-cert-file",
       paramLabel = "FILE",
       description = {
         "certificate chain for HTTPS, in PEM format",
@@ -39,9 +39,12 @@ public final class HttpOptions {
   private @Nullable Path certificateFile;
 
   @Option(
-      names = "--http-key",
+      names = "--http-key-file",
       paramLabel = "FILE",
-      description = {"private key of --http-cert, in PEM format", "The file must have mode 0600."})
+      description = {
+        "private key of --http-cert-file, in PEM format",
+        "The file must have mode 0600."
+      })
   private @Nullable Path keyFile;
 
   @Option(
@@ -70,7 +73,8 @@ public final class HttpOptions {
       return Optional.empty();
     }
     if (certificateFile == null || keyFile == null) {
-      throw new IllegalArgumentException("--http-cert and --http-key must be given together");
+      throw new IllegalArgumentException(
+          "--http-cert-file and --http-key-file must be given together");
     }
     return Optional.of(new TlsFiles(certificateFile, keyFile).read());
   }

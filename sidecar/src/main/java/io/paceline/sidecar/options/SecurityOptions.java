@@ -1,6 +1,7 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.http.access.Rights;
 import io.paceline.http.checks.CheckTargets;
@@ -10,13 +11,13 @@ import io.paceline.secrets.KeyFile;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
 import io.paceline.sidecar.options.OptionValues.Block;
-import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,27 +60,13 @@ public final class SecurityOptions {
   private @Nullable String anonymous;
 
   @Option(
-      names = "--verify-incoming",
-      paramLabel = "true|false",
-      arity = "1",
-      converter = TrueOrFalse.class,
+      names = "--encryption",
+      paramLabel = "accept|send|require",
       description = {
-        "whether an agent with a key rejects unencrypted gossip (default: ${DEFAULT-VALUE})",
-        "Turn it off only while you encrypt a running cluster."
+        "how far an agent with a key encrypts its gossip (default: ${DEFAULT-VALUE})",
+        "Lower it only while you encrypt a running cluster."
       })
-  private boolean verifyIncoming = true;
-
-  @Option(
-      names = "--verify-outgoing",
-      paramLabel = "true|false",
-      arity = "1",
-      converter = TrueOrFalse.class,
-      description = {
-        "whether an agent with a key encrypts the gossip that it sends (default:"
-            + " ${DEFAULT-VALUE})",
-        "Turn it off only while you encrypt a running cluster."
-      })
-  private boolean verifyOutgoing = true;
+  private String encryption = "require";
 
   @Option(
       names = "--allow",
@@ -103,8 +90,7 @@ public final class SecurityOptions {
       names = "--allow-unencrypted",
       description = {
         "allow unencrypted gossip on addresses other than loopback",
-        "Gossip counts as unencrypted without --key-file, and while --verify-incoming or"
-            + " --verify-outgoing is off."
+        "Gossip counts as unencrypted without --key-file, and while --encryption is not 'require'."
       })
   private boolean allowUnencrypted;
 
@@ -122,13 +108,14 @@ public final class SecurityOptions {
   void protect(GossipConfig.Builder gossip, InetAddress ip) throws KeyFileException {
     gossip
         .keys(keyFile == null ? List.of() : KeyFile.read(keyFile))
-        .verifyIncoming(verifyIncoming)
-        .verifyOutgoing(verifyOutgoing)
+        .encryption(
+            OptionValues.naming(
+                "--encryption", () -> Encryption.valueOf(encryption.toUpperCase(Locale.ROOT))))
         .allowUnencrypted(allowUnencrypted)
         .allow(allow)
         .checkTargets(checkTargets()::admits);
     // The library has the same rule, but its message cannot name the options.
-    boolean open = keyFile == null || !verifyIncoming || !verifyOutgoing;
+    boolean open = keyFile == null || !encryption.equals("require");
     if (open && !allowUnencrypted && !ip.isLoopbackAddress()) {
       throw new UnsafeBindException(
           "will not gossip on "
@@ -136,8 +123,8 @@ public final class SecurityOptions {
               + (keyFile == null
                   ? " without a key: any host could read it and join; create a key with"
                       + " 'paceline keygen --file FILE' and give --key-file FILE,"
-                  : " with verification off: any host could read it or join;"
-                      + " leave --verify-incoming and --verify-outgoing on,")
+                  : " while encryption is not required: any host could read it or join;"
+                      + " give --encryption require,")
               + " or give --allow-unencrypted");
     }
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** The links to other datacenters. */
 final class WanOptions {
   @Option(
-      names = "--join-wan",
+      names = "--wan-join",
       paramLabel = "HOST[:PORT]",
       split = ",",
       description = {
@@ -43,7 +43,7 @@ final class WanOptions {
   private List<String> unlink = List.of();
 
   @Option(
-      names = "--export",
+      names = "--wan-export",
       paramLabel = "SERVICE",
       split = ",",
       description = {
@@ -55,7 +55,7 @@ final class WanOptions {
   private List<String> exports = List.of();
 
   @Option(
-      names = "--import",
+      names = "--wan-import",
       paramLabel = "SERVICE",
       split = ",",
       description = {
@@ -113,7 +113,7 @@ final class WanOptions {
   @Option(
       names = "--wan-join-only",
       description = {
-        "connect only to the addresses of --join-wan, and not to other gateways",
+        "connect only to the addresses of --wan-join, and not to other gateways",
         "Use it if all links go through one central datacenter, or through proxies."
       })
   private boolean joinOnly;
@@ -146,10 +146,10 @@ final class WanOptions {
   /** The configuration of a member that gossips on this address. */
   WanConfig config(InetAddress gossip, String datacenter) throws IOException {
     WanConfig.Builder wan = WanConfig.builder().joinOnly(joinOnly);
-    set("--join-wan", join, wan::join);
+    set("--wan-join", join, wan::join);
     set("--wan-unlink", unlink, wan::unlink);
-    set("--export", exports, wan::exports);
-    set("--import", imports, wan::imports);
+    set("--wan-export", exports, wan::exports);
+    set("--wan-import", imports, wan::imports);
     set("--wan-failover", failoverOrder, wan::failoverOrder);
     set("--wan-advertise", advertise, wan::advertise);
     set("--wan-stale-time", staleTime, wan::staleTime);

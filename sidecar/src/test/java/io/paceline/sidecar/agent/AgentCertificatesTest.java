@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 class AgentCertificatesTest {
   private static final String WAN =
       "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
-  private static final String HTTP = "--http-cert %2$s --http-key %3$s";
-  private static final String DNS = "--dns-tls 127.0.0.1:0 --dns-tls-cert %2$s --dns-tls-key %3$s";
+  private static final String HTTP = "--http-cert-file %2$s --http-key-file %3$s";
+  private static final String DNS =
+      "--dns-tls 127.0.0.1:0 --dns-tls-cert-file %2$s --dns-tls-key-file %3$s";
   private static final String CONSUL =
       "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";
 

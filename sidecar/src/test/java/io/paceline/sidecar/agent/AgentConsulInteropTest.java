@@ -98,7 +98,7 @@ class AgentConsulInteropTest {
       String join = "--join 127.0.0.1:" + both.gossipAddress().getPort();
       try (Agent gossip = Agents.start("gossip", join);
           Agent only =
-              Agents.start("only", join + " --consul-dns consul --consul " + consul.http())) {
+              Agents.start("only", join + " --catalog-source consul --consul " + consul.http())) {
         register(gossip, "peer", 81); // has no access to Consul
         register(both, "ours", 82);
 
@@ -149,7 +149,7 @@ class AgentConsulInteropTest {
 
   @Test
   void service_of_an_agent_is_in_consul_until_the_agent_leaves() throws Exception {
-    try (Agent agent = Agents.start("shown", "--consul-dns gossip --consul " + consul.http())) {
+    try (Agent agent = Agents.start("shown", "--catalog-source gossip --consul " + consul.http())) {
       register(agent, "shop", 83);
       awaitTrue(() -> consul.get("/v1/health/service/shop?passing").contains("\"Port\": 83"));
       assertThat(consul.get("/v1/health/service/shop")).contains("paceline-shown");
@@ -169,7 +169,8 @@ class AgentConsulInteropTest {
     try (ConsulProcess server = ConsulProcess.startDev();
         Agent agent =
             Agents.start(
-                "updated", "--dns-update-key " + client.key() + " --consul " + server.http())) {
+                "updated",
+                "--dns-update-key-file " + client.key() + " --consul " + server.http())) {
       int port = agent.dnsAddress().getPort();
       awaitTrue(() -> curl(agent, "web").equals("[]"));
       assertThat(client.send(port, add)).isEmpty();
@@ -187,7 +188,12 @@ class AgentConsulInteropTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"--consul-dns both", "--consul-dns consul", "--consul-merge web", "--consul-lan"})
+      strings = {
+        "--catalog-source both",
+        "--catalog-source consul",
+        "--consul-merge web",
+        "--consul-lan"
+      })
   void change_of_an_own_instance_is_shown_when_the_call_returns(String mode) throws Exception {
     String web =
         "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
@@ -240,7 +246,8 @@ class AgentConsulInteropTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--consul-dns both", "--consul-dns consul", "--consul-merge listed-*"})
+  @ValueSource(
+      strings = {"--catalog-source both", "--catalog-source consul", "--consul-merge listed-*"})
   void host_is_listed_once_and_has_its_service_under_the_name_of_the_agent(String mode)
       throws Exception {
     String name = "listed-" + mode.replaceAll(".* |\\W", "");

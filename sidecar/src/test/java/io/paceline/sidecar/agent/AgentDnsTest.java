@@ -65,9 +65,9 @@ class AgentDnsTest {
     try (Agent agent =
         Agents.start(
             "n",
-            "--dns-domain corp --dns-alt-domain consul --dns-only-passing --dns-node-ttl 7s"
+            "--dns-domain corp,consul --dns-only-passing --dns-node-ttl 7s"
                 + " --dns-service-ttl we*=30s,web=20s,*=5s"
-                + " --dns-udp-answer-limit 2 --dns-a-record-limit 1 --dns-negative-ttl 9s")) {
+                + " --dns-record-limit 2 --dns-negative-ttl 9s")) {
       for (int i = 1; i <= 3; i++) {
         register(agent, "{'Name':'web','ID':'w" + i + "','Address':'10.0.0." + i + "','Port':80}");
       }
@@ -76,14 +76,13 @@ class AgentDnsTest {
 
       assertThat(answers(agent, "n.node.corp", "A")).containsExactly("n.node.corp. 7 A 127.0.0.1");
       assertThat(answers(agent, "web.service.corp", "A"))
-          .singleElement()
-          .asString()
-          .startsWith("web.service.corp. 20 A 10.0.0.");
+          .hasSize(2)
+          .allMatch(record -> record.startsWith("web.service.corp. 20 A 10.0.0."));
       assertThat(answers(agent, "wet.service.consul", "SRV")).hasSize(1);
       assertThat(answers(agent, "wet.service.consul", "A"))
           .containsExactly("wet.service.consul. 30 A 127.0.0.1");
       assertThat(answers(agent, "web.service.corp", "SRV", "+noedns")).hasSize(2);
-      assertThat(answers(agent, "web.service.corp", "SRV", "+tcp")).hasSize(3);
+      assertThat(answers(agent, "web.service.corp", "SRV", "+tcp")).hasSize(2);
       assertThat(answers(agent, "ill.service.corp", "SRV")).isEmpty();
       assertThat(answers(agent, "ill.service.corp", "SRV", "+authority"))
           .singleElement()

@@ -124,7 +124,7 @@ class PacelineCommandTest {
         .containsSubsequence(
             "Consul:", "--consul", "Security:", "--key-file", "Files", "--data-dir")
         .containsSubsequence(
-            "--dc", "Other datacenters:", "--join-wan", "--export", "--wan-ca-file")
+            "--dc", "Other datacenters:", "--wan-join", "--wan-export", "--wan-ca-file")
         .contains("--help-all")
         .doesNotContain("--dns-node-ttl");
     assertThat(out.toString().lines()).hasSizeLessThan(60).allMatch(line -> line.length() <= 80);

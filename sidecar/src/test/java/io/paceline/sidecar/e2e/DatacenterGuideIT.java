@@ -61,7 +61,7 @@ class DatacenterGuideIT {
 
     // With a join address, only the option can be what keeps the two apart.
     List<String> unlink = unlinkGuide.blocks("Unlink a datacenter", "sh");
-    RunningAgent refusing = start("u", unlink.get(0) + " --join-wan " + paris.wan());
+    RunningAgent refusing = start("u", unlink.get(0) + " --wan-join " + paris.wan());
     awaitListed(refusing, unlink.get(1), "\\A(?!.*paris +linked).*problem.*unlinked");
 
     refusing.terminate();

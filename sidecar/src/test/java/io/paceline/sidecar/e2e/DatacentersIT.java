@@ -36,12 +36,12 @@ class DatacentersIT {
   @Test
   void member_without_any_setting_fails_over_and_keeps_stale_instances() throws Exception {
     TestCa ca = new TestCa(directory, "ca");
-    RunningAgent far = gateway(ca, "far", "dc2", "--export", "web");
-    RunningAgent gateway = gateway(ca, "gateway", "dc1", "--join-wan", far.wan());
+    RunningAgent far = gateway(ca, "far", "dc2", "--wan-export", "web");
+    RunningAgent gateway = gateway(ca, "gateway", "dc1", "--wan-join", far.wan());
     RunningAgent member = start("member", "dc1", List.of("--join", gateway.gossip())).awaitReady();
     api.register(member, "web", 1);
     InProcessCommand.run(far, "register", "--name", "private", "--port", "4");
-    InProcessCommand.run(far, "register", "--name", "mail", "--port", "3", "--export");
+    InProcessCommand.run(far, "register", "--name", "mail", "--port", "3", "--wan-export");
     api.register(far, "web", 2);
 
     awaitSrv(member, "web.service.dc2", "2 1 2 far.node.dc2.consul.");
@@ -85,11 +85,11 @@ class DatacentersIT {
               ca,
               "old",
               "dc1",
-              "--export=*",
+              "--wan-export=*",
               "--consul=" + consul.http(),
               "--consul-merge=*",
               "--consul-max-stale=2s");
-      RunningAgent moved = gateway(ca, "moved", "dc2", "--export=*", "--join-wan", old.wan());
+      RunningAgent moved = gateway(ca, "moved", "dc2", "--wan-export=*", "--wan-join", old.wan());
       api.register(moved, "web", 2);
 
       awaitSrv(moved, "legacy.service", "2 1 1 0a000001.addr.dc1.consul.");

@@ -82,7 +82,7 @@ class DigAndCurlIT {
     try (ConsulProcess consul = ConsulProcess.startDev();
         RunningAgent a =
             RunningAgent.start(
-                directory, "a", "--consul", consul.http(), "--consul-dns", "consul")) {
+                directory, "a", "--consul", consul.http(), "--catalog-source", "consul")) {
       compare(
           a,
           List.of(

@@ -101,7 +101,7 @@ final class HeapLimitsIT {
             "agent",
             "--key-file=" + key,
             "--wan-bind=127.0.0.1:0",
-            "--import=*");
+            "--wan-import=*");
     held.add(agent);
     agent.awaitReady();
   }

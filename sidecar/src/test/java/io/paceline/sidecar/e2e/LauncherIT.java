@@ -81,9 +81,9 @@ class LauncherIT {
             "dot",
             "--dns-tls",
             "127.0.0.1:" + port,
-            "--dns-tls-cert",
+            "--dns-tls-cert-file",
             files.certificate().toString(),
-            "--dns-tls-key",
+            "--dns-tls-key-file",
             files.key().toString())) {
       var ca = new TestCa(directory, "new-ca");
       var kdig =
@@ -112,7 +112,7 @@ class LauncherIT {
     Path keys = Files.copy(old.key(), directory.resolve("update.keys"));
     String add = "update add a._web._tcp.dnssd.consul 0 SRV 0 0 80 u.node.consul";
     try (RunningAgent agent =
-        RunningAgent.start(launcher, directory, "u", "--dns-update-key", keys.toString())) {
+        RunningAgent.start(launcher, directory, "u", "--dns-update-key-file", keys.toString())) {
       int port = Integer.parseInt(agent.dns()[1]);
       Files.writeString(keys, "key web {");
       assertThat(HttpExchange.ask(agent.http(), "PUT /v1/agent/reload", "").content().getAsString())

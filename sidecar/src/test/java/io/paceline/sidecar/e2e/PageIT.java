@@ -79,8 +79,8 @@ class PageIT {
 
   @Test
   void shows_linked_datacenters_and_where_a_service_is_served() {
-    try (RunningAgent far = RunningAgent.start(directory, "far", "--dc=dc2", "--export=web");
-        RunningAgent near = RunningAgent.start(directory, "near", "--join-wan", far.wan())) {
+    try (RunningAgent far = RunningAgent.start(directory, "far", "--dc=dc2", "--wan-export=web");
+        RunningAgent near = RunningAgent.start(directory, "near", "--wan-join", far.wan())) {
       CatalogCalls api = new CatalogCalls();
       api.register(far, "web-far", 80);
       // Before the import, the browser would log a 500.
@@ -159,7 +159,8 @@ class PageIT {
     HttpExchange.ask(agent.http(), "PUT /v1/agent/check/pass/service:db?note=" + wide, "");
     browser.awaitText("td.checks", text -> text.contains(wide));
     String clipped =
-        "return [...document.querySelectorAll('html, .table')].some(e => e.scrollWidth > e.clientWidth)";
+        "return [...document.querySelectorAll('html, .table')].some(e => e.scrollWidth >"
+            + " e.clientWidth)";
     for (int width : List.of(375, 768, 1280)) {
       browser.resize(width);
       assertThat(browser.run(clipped)).as("clipped at %d px", width).isEqualTo(false);

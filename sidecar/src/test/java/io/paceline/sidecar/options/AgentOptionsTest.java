@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Promise;
@@ -63,8 +64,7 @@ class AgentOptionsTest {
     assertThat(config.tags()).containsExactly(Map.entry("dc", "dc1"));
     assertThat(config.name()).isNotEmpty();
     assertThat(config.dataDirectory()).isEmpty();
-    assertThat(config.verifyIncoming()).isTrue();
-    assertThat(config.verifyOutgoing()).isTrue();
+    assertThat(config.encryption()).isEqualTo(Encryption.REQUIRE);
     assertThat(config.allow()).isEmpty();
     assertThat(config.label()).isEmpty();
     assertThat(config.consulLanPool()).isEmpty();
@@ -92,7 +92,7 @@ class AgentOptionsTest {
         config(
             "--node n --bind [::1]:1 --advertise 10.0.0.1:2 --join a,b:3 --join c --profile wan"
                 + " --tag role=x --dc east --data-dir d"
-                + " --allow-unencrypted --verify-incoming false --verify-outgoing false"
+                + " --allow-unencrypted --encryption accept"
                 + " --allow 10.0.0.0/8,::1 --allow 127.0.0.0/8 --cluster blue");
     assertThat(config.name()).isEqualTo("n");
     assertThat(PeerAddress.of(config.bind())).hasToString("[0:0:0:0:0:0:0:1]:1");
@@ -105,8 +105,7 @@ class AgentOptionsTest {
     assertThat(config.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
     assertThat(config.dataDirectory()).isPresent();
     assertThat(config.allowUnencrypted()).isTrue();
-    assertThat(config.verifyIncoming()).isFalse();
-    assertThat(config.verifyOutgoing()).isFalse();
+    assertThat(config.encryption()).isEqualTo(Encryption.ACCEPT);
     assertThat(config.allow()).hasToString("[10.0.0.0/8, 0:0:0:0:0:0:0:1/128, 127.0.0.0/8]");
     assertThat(config.label()).contains("blue");
     assertThat(config("--consul-lan --dc east").consulLanPool()).contains("east");
@@ -178,11 +177,10 @@ class AgentOptionsTest {
           --dc a.b                    | datacenter
           --allow 10.0.0.1/8          | --allow 10.0.0.1/8 must not have bits set
           --allow zork                | --allow "zork" must be a block
-          --verify-incoming maybe     | --verify-incoming must be true or false
-          --verify-outgoing 1         | --verify-outgoing must be true or false
+          --encryption maybe          | --encryption
           --log-level loud            | --log-level must be trace, debug
           --log-format xml            | --log-format must be text or json
-          --http-cert c               | must be given together
+          --http-cert-file c               | must be given together
           --zork 1                    | unknown option "--zork"
           zork                        | unknown argument "zork"
           --node                      | '--node'

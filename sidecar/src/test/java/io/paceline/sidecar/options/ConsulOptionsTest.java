@@ -56,7 +56,7 @@ class ConsulOptionsTest {
   void every_option_is_applied() {
     AgentlessConfig settings =
         settings(
-            "--consul c --consul-dns consul --consul-consistency consistent"
+            "--consul c --catalog-source consul --consul-consistency consistent"
                 + " --consul-max-stale 5m --consul-register true"
                 + " --consul-merge web,db --consul-merge api-*");
     assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.CONSUL);
@@ -113,7 +113,7 @@ class ConsulOptionsTest {
         "--consul-merge web;--consul-merge needs --consul",
         "--consul c --consul-merge web,; --consul-merge: shared service (\"\")",
         "--consul c --consul-merge consul; cannot be shared",
-        "--consul c --consul-dns x; gossip, consul or both",
+        "--consul c --catalog-source x; gossip, consul or both",
         "--consul c --consul-consistency x; stale, default or consistent",
         "--consul c --consul-max-stale soon; 30s or 5m",
         "--consul c --consul-max-stale -5s; must be >= 0s",

@@ -29,7 +29,7 @@ class DnsOptionsTest {
     DnsConfig settings = settings("");
     assertThat(PeerAddress.of(settings.bind())).hasToString("127.0.0.1:8600");
     assertThat(settings.domain()).isEqualTo("consul.");
-    assertThat(settings.alternativeDomain()).isEmpty();
+    assertThat(settings.alternativeDomains()).isEmpty();
     assertThat(settings.ttls()).isEqualTo(TtlConfig.builder().build());
     assertThat(settings.responses()).isEqualTo(ResponseConfig.builder().build());
     assertThat(settings.allowStale()).isTrue();
@@ -43,16 +43,15 @@ class DnsOptionsTest {
   void every_option_is_applied() throws IOException {
     DnsConfig settings =
         settings(
-            "--dns-domain corp --dns-alt-domain consul --dns-only-passing --dns-node-ttl 1m"
+            "--dns-domain corp,consul --dns-only-passing --dns-node-ttl 1m"
                 + " --dns-service-ttl web=10s,db*=1h --dns-service-ttl *=5s"
                 + " --dns-allow-stale false --dns-max-stale 30s"
                 + " --dns-recursor 10.0.0.1,10.0.0.2:5353 --dns-recursor ::1"
                 + " --dns-recursor [::1] --dns-recursor [::1]:54"
-                + " --dns-udp-answer-limit 3 --dns-a-record-limit 2 --dns-srv-record-limit 0"
-                + " --dns-ptr-record-limit 4 --dns-txt-record-limit 5 --dns-negative-ttl 3s"
+                + " --dns-record-limit 0 --dns-negative-ttl 3s"
                 + " --dns-near --dns-rate-limit 50 --dns-txt-tags-and-meta");
     assertThat(settings.domain()).isEqualTo("corp.");
-    assertThat(settings.alternativeDomain()).contains("consul.");
+    assertThat(settings.alternativeDomains()).containsExactly("consul.");
     assertThat(settings.ttls().node()).isEqualTo(Duration.ofMinutes(1));
     assertThat(settings.ttls().services())
         .containsExactly(
@@ -65,12 +64,8 @@ class DnsOptionsTest {
         .containsExactly("10.0.0.1", "10.0.0.2:5353", "::1", "[::1]", "[::1]:54");
     assertThat(settings.selection().consul().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
     assertThat(settings.responses().onlyPassing()).isTrue();
-    assertThat(settings.responses().udpAnswerLimit()).isEqualTo(3);
     assertThat(settings.clientLimits().responsesPerSecond()).isEqualTo(50);
-    assertThat(settings.responses().aRecordLimit()).isEqualTo(2);
-    assertThat(settings.responses().srvRecordLimit()).isEqualTo(Integer.MAX_VALUE);
-    assertThat(settings.responses().ptrRecordLimit()).isEqualTo(4);
-    assertThat(settings.responses().txtRecordLimit()).isEqualTo(5);
+    assertThat(settings.responses().recordLimit()).isEqualTo(Integer.MAX_VALUE);
     assertThat(settings.responses().txtTagsAndMeta()).isTrue();
     assertThat(settings.ttls().negative()).isEqualTo(Duration.ofSeconds(3));
   }
@@ -80,8 +75,8 @@ class DnsOptionsTest {
       delimiter = '|',
       textBlock =
           """
-          --dns-tls 127.0.0.1 --dns-tls-key k   | must be given together
-          --dns-tls-cert c --dns-tls-key k      | must be given together
+          --dns-tls 127.0.0.1 --dns-tls-key-file k   | must be given together
+          --dns-tls-cert-file c --dns-tls-key-file k      | must be given together
           --dns-node-ttl 5                      | --dns-node-ttl must be a time like 30s
           --dns-node-ttl 999999h                | node TTL
           --dns-service-ttl web                 | --dns-service-ttl must be KEY=VALUE
@@ -91,10 +86,9 @@ class DnsOptionsTest {
           --dns-allow-stale maybe               | --dns-allow-stale must be true or false
           --dns-recursor 10.0.0.256             | --dns-recursor: address "10.0.0.256" cannot
           --dns-recursor 10.0.0.1:0             | port must be 1 to 65535
-          --dns-udp-answer-limit x              | --dns-udp-answer-limit must be a number
-          --dns-a-record-limit 9999999          | --dns-a-record-limit must be a number
+          --dns-record-limit 9999999          | --dns-record-limit must be a number
           --dns-rate-limit many                 | --dns-rate-limit must be a number
-          --dns-srv-record-limit all            | --dns-srv-record-limit must be a number
+          --dns-record-limit all            | --dns-record-limit must be a number
           --dns-negative-ttl never              | --dns-negative-ttl must be a time like 30s
           """)
   void usage_errors_name_the_option_and_the_value(String line, String reason) {
@@ -103,14 +97,14 @@ class DnsOptionsTest {
 
   @Test
   void usage_error_that_only_the_server_sees_is_found_before_anything_is_bound() {
-    assertThat(Agents.error(2, "--dns-alt-domain consul"))
+    assertThat(Agents.error(2, "--dns-domain consul,consul"))
         .contains("zone consul. is configured twice");
   }
 
   @Test
   void tls_uses_port_853_and_its_files_are_checked_before_anything_is_bound(@TempDir Path directory)
       throws IOException {
-    String line = "--dns-tls 127.0.0.1 --dns-tls-cert %s --dns-tls-key %s";
+    String line = "--dns-tls 127.0.0.1 --dns-tls-cert-file %s --dns-tls-key-file %s";
     TestCa.Issued files = new TestCa(directory, "ca").issue("a");
     DnsConfig settings = settings(line.formatted(files.certificate(), files.key()));
     assertThat(settings.tls().orElseThrow().bind().getPort()).isEqualTo(853);
@@ -122,7 +116,7 @@ class DnsOptionsTest {
   void stale_data_is_served_unless_it_comes_from_consistent_reads_alone() throws IOException {
     String consistent = "--consul c --consul-consistency consistent";
     assertThat(settings(consistent).allowStale()).isTrue();
-    assertThat(settings(consistent + " --consul-dns consul").allowStale()).isFalse();
+    assertThat(settings(consistent + " --catalog-source consul").allowStale()).isFalse();
   }
 
   private static DnsConfig settings(String line) throws IOException {

@@ -99,7 +99,7 @@ class DnsUpdateOptionsTest {
     Path file = Files.createTempFile(folder, "update", ".key"); // mode 0600
     Files.writeString(file, text.replace("\"S\"", '"' + SECRET + '"'));
     List<String> words = new ArrayList<>(List.of(options));
-    words.addAll(List.of("--dns-update-key", file.toString()));
+    words.addAll(List.of("--dns-update-key-file", file.toString()));
     return Agents.flags(words.toArray(String[]::new)).dns.config(Optional.empty()).updates();
   }
 }

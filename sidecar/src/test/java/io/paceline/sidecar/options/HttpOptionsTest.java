@@ -110,7 +110,7 @@ class HttpOptionsTest {
   }
 
   private static HttpSecurity tls(Path certificate, Path key) throws IOException {
-    return security("--http-cert", certificate.toString(), "--http-key", key.toString());
+    return security("--http-cert-file", certificate.toString(), "--http-key-file", key.toString());
   }
 
   private static HttpSecurity token(Path file) throws IOException {

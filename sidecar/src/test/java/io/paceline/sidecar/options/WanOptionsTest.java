@@ -25,7 +25,8 @@ class WanOptionsTest {
     WanConfig config =
         settings(
             "192.0.2.1",
-            "--export web,tag:public --import db --wan-failover dc3,dc2 --wan-stale-time 1h --wan-unlink Old");
+            "--wan-export web,tag:public --wan-import db --wan-failover dc3,dc2 --wan-stale-time 1h"
+                + " --wan-unlink Old");
 
     assertThat(config.exports()).containsExactly("web", "tag:public");
     assertThat(config.imports()).containsExactly("db");
@@ -37,7 +38,7 @@ class WanOptionsTest {
 
   @Test
   void link_beyond_loopback_needs_tls() {
-    assertThatThrownBy(() -> settings("192.0.2.1", "--join-wan far"))
+    assertThatThrownBy(() -> settings("192.0.2.1", "--wan-join far"))
         .isInstanceOf(UnsafeBindException.class)
         .hasMessageContaining("--wan-cert-file");
   }
@@ -61,12 +62,12 @@ class WanOptionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--join-wan, far:x",
-    "--export, 'a,,b'",
+    "--wan-join, far:x",
+    "--wan-export, 'a,,b'",
     "--wan-stale-time, 1s",
     "--wan-stale-time, soon",
     "--wan-ca-file, ca.pem",
-    "--wan-verify-names, --export=web",
+    "--wan-verify-names, --wan-export=web",
     "--wan-advertise, far:x"
   })
   void error_names_the_option(String option, String value) {

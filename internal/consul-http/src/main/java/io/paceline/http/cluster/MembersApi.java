@@ -57,7 +57,8 @@ public final class MembersApi {
     if (call.has("wan")) {
       throw new HttpProblem(
           501,
-          "Paceline cannot link a datacenter through this request; start the agent with --join-wan");
+          "Paceline cannot link a datacenter through this request; start the agent with"
+              + " --wan-join");
     }
     // Without a port, Consul means the agent's own and --join the default one: both are tried.
     String ownPort =

@@ -30,7 +30,7 @@ record LocalDns(Machine machine) implements Lookup, Registrar {
   private static final String ZONE = "dnssd.consul.";
   private static final String SECRET = "dGhpcyBrZXkgZXhpc3RzIG9ubHkgaW4gYSB0ZXN0Li4=";
 
-  /** The content of an agent's {@code --dns-update-key}. */
+  /** The content of an agent's {@code --dns-update-key-file}. */
   static final String KEY_FILE =
       "key \"lease\" { algorithm hmac-sha256; secret \"%s\"; services { lease-*; }; };\n"
           .formatted(SECRET);

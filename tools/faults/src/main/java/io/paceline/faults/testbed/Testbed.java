@@ -157,8 +157,8 @@ public final class Testbed implements AutoCloseable {
     List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
     options.add("--dc=" + pool.datacenter());
     options.add("--key-file=" + pool.keyFile());
-    options.add("--join-wan=" + String.join(",", other.agentAddresses()));
-    options.add("--export=*");
+    options.add("--wan-join=" + String.join(",", other.agentAddresses()));
+    options.add("--wan-export=*");
     return options;
   }
 
@@ -167,7 +167,7 @@ public final class Testbed implements AutoCloseable {
     List<String> options = poolOptions(pool);
     options.add("--join=" + String.join(",", pool.agentAddresses()));
     if (role == Role.AGENT) {
-      options.add("--dns-update-key=" + secret(machine, "tsig", LocalDns.KEY_FILE));
+      options.add("--dns-update-key-file=" + secret(machine, "tsig", LocalDns.KEY_FILE));
     }
     if (pool == paris) {
       options.add("--consul=" + String.join(",", consul.addresses()));
