@@ -46,7 +46,6 @@
     <module>adapters/okhttp-interceptor</module>
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
-    <module>adapters/spring-cloud-consul</module>
     <module>testkit</module>
     <module>testkit/spring</module>
     <module>tools/test-support</module>

@@ -35,7 +35,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-consul</artifactId>
+          <artifactId>spring-cloud-discovery</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -44,8 +44,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   }
 
   private static Source source(Paceline paceline, String service, DiscoveryRules rules) {
-    return new Source(
-        paceline.catalog(), rules.restrict(paceline.chooser(service), service).build());
+    return new Source(paceline.catalog(), rules.restrict(paceline.chooser(service)).build());
   }
 
   @Override

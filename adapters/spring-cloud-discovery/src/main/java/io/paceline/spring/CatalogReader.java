@@ -28,7 +28,7 @@ final class CatalogReader {
     this.catalog = catalog;
     this.choosers =
         new ServiceChoosers(
-            service -> rules.restrict(ServiceChooser.builder(catalog, service), service).build());
+            service -> rules.restrict(ServiceChooser.builder(catalog, service)).build());
   }
 
   /** A reader for each run of the node. */

@@ -1,15 +1,26 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 
-/**
- * What the load balancer needs to know about the discovery client that reads the node's catalog.
- * Each of the two adapters defines one bean from its own properties. Thread-safe.
- */
-public interface DiscoveryRules {
-  /** Restricts the chooser of a service to the instances that the discovery client returns. */
-  ServiceChooser.Builder restrict(ServiceChooser.Builder chooser, String service);
+/** The rules that {@code paceline.discovery.*} and {@code paceline.zone} describe. */
+record DiscoveryRules(PacelineProperties properties) {
+  /** Restricts a chooser to the instances that the discovery clients return. */
+  ServiceChooser.Builder restrict(ServiceChooser.Builder chooser) {
+    SelectionPolicy.Builder policy = SelectionPolicy.DEFAULT.toBuilder();
+    if (properties.discovery().onlyPassing()) {
+      policy.worstHealth(HealthStatus.PASSING);
+    }
+    if (properties.discovery().preferZone()) {
+      policy.locality(Locality.SAME_ZONE);
+    }
+    return chooser.policy(policy.build()).zone(properties.zone());
+  }
 
   /** The order of the discovery client. A client with a lower order replaces Paceline's choice. */
-  int order();
+  int order() {
+    return properties.discovery().order();
+  }
 }

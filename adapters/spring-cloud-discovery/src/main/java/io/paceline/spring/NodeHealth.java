@@ -16,7 +16,7 @@ import java.util.Map;
  *     seeds and no alive peer; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
-  /** Takes Actuator's constants, because Spring Cloud Consul compares a status by identity. */
+  /** Takes the constants of Actuator, whose type differs between Spring Boot 3 and 4. */
   static <S> NodeHealth<S> of(
       PacelineLifecycle lifecycle, PacelineProperties properties, S up, S unknown, S down) {
     if (!lifecycle.isRunning()) {

@@ -16,15 +16,15 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineDiscoveryAutoConfiguration {
   @Bean
-  PropertyRules pacelineDiscoveryRules(PacelineProperties properties) {
-    return new PropertyRules(properties);
+  DiscoveryRules pacelineDiscoveryRules(PacelineProperties properties) {
+    return new DiscoveryRules(properties);
   }
 
   @Bean
   @ConditionalOnMissingBean
   @ConditionalOnProperty(value = "spring.cloud.discovery.blocking.enabled", matchIfMissing = true)
   PacelineDiscoveryClient pacelineDiscoveryClient(
-      PacelineLifecycle lifecycle, PropertyRules rules) {
+      PacelineLifecycle lifecycle, DiscoveryRules rules) {
     return new PacelineDiscoveryClient(CatalogReader.of(lifecycle, rules), rules.order());
   }
 

@@ -19,12 +19,12 @@ import reactor.core.publisher.Flux;
     before = ReactiveCommonsClientAutoConfiguration.class)
 @ConditionalOnClass(Flux.class)
 @ConditionalOnReactiveDiscoveryEnabled
-@ConditionalOnBean(PropertyRules.class)
+@ConditionalOnBean(DiscoveryRules.class)
 public class PacelineReactiveAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   PacelineReactiveDiscoveryClient pacelineReactiveDiscoveryClient(
-      PacelineLifecycle lifecycle, PropertyRules rules) {
+      PacelineLifecycle lifecycle, DiscoveryRules rules) {
     return new PacelineReactiveDiscoveryClient(CatalogReader.of(lifecycle, rules), rules.order());
   }
 }

@@ -23,7 +23,7 @@ class CatalogReaderTest {
       new Binder(new MapConfigurationPropertySource())
           .bindOrCreate("paceline", PacelineProperties.class);
   private final CatalogReader reader =
-      new CatalogReader(world.catalog, new PropertyRules(properties));
+      new CatalogReader(world.catalog, new DiscoveryRules(properties));
 
   @Test
   void first_lookup_waits_for_the_import_and_later_ones_prefer_local_instances() {
@@ -50,7 +50,7 @@ class CatalogReaderTest {
   void unknown_service_keeps_its_instances_or_else_fails_with_the_reason() {
     SnapshotBuilder builder = new SnapshotBuilder();
     CatalogWatches catalog = new CatalogWatches();
-    CatalogReader own = new CatalogReader(catalog, new PropertyRules(properties));
+    CatalogReader own = new CatalogReader(catalog, new DiscoveryRules(properties));
     var client = new PacelineDiscoveryClient(() -> own, 0);
     builder.put(
         ServiceEntry.of(web(PASSING).build(), NodeEntry.builder("n", "10.0.0.1", "dc1").build()));
