@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.host.Cidr;
-import io.paceline.testing.Promise;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -198,7 +198,7 @@ public final class DnsResponder {
         List.of(),
         records,
         set.weights(),
-        settings.recordLimit(),
+        type == Type.ANY ? Integer.MAX_VALUE : settings.recordLimit(), // any() limits each type
         beside,
         additional,
         null,

@@ -2,8 +2,8 @@ package io.paceline.gossip.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Promise;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
