@@ -170,10 +170,7 @@ public final class Paceline implements AutoCloseable {
 
   private DnsServer startDns(DnsConfig config) throws IOException {
     DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
-    node.ifPresent(
-        member ->
-            own.selection(
-                config.selection().toBuilder().roundTrips(member.catalog()::roundTrips).build()));
+    node.ifPresent(member -> own.roundTrips(member.catalog()::roundTrips));
     return servers.add(DnsServer.start(own.build(), catalog, registry()));
   }
 

@@ -1,6 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.concurrent.Unloading;
 import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
@@ -10,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
@@ -43,7 +47,8 @@ public abstract class DnsConfig {
         .maxStale(Duration.ofDays(3_650))
         .ttls(TtlConfig.builder().build())
         .responses(ResponseConfig.builder().build())
-        .selection(SelectionConfig.builder().build())
+        .selection(SelectionPolicy.DEFAULT)
+        .roundTrips(member -> RoundTrips.UNKNOWN)
         .recursors(RecursorConfig.builder().build())
         .updates(UpdateConfig.builder().build())
         .clientLimits(ClientLimits.builder().build());
@@ -94,7 +99,13 @@ public abstract class DnsConfig {
   public abstract ResponseConfig responses();
 
   /** Which instances are returned, and how often each comes first. */
-  public abstract SelectionConfig selection();
+  public abstract SelectionPolicy selection();
+
+  /** Returns the failure domain of this server and its clients, if it is known. */
+  public abstract Optional<String> availabilityZone();
+
+  /** Returns the function that gives the round-trip times from the named member to other nodes. */
+  public abstract Function<String, RoundTrips> roundTrips();
 
   /** The upstream resolvers for names outside the zones. */
   public abstract RecursorConfig recursors();
@@ -206,8 +217,30 @@ public abstract class DnsConfig {
     /** Default: see {@link ResponseConfig.Builder}. */
     public abstract Builder responses(ResponseConfig value);
 
-    /** Default: no locality preference. */
-    public abstract Builder selection(SelectionConfig value);
+    /**
+     * Sets which instances are returned. DNS uses the same selection as the Java API, with two
+     * differences: Consul's names always include the instances of suspect members, as in Consul,
+     * and {@link ResponseConfig#onlyPassing} restricts the policy's health filter. An instance that
+     * a browsing domain does not list still resolves by its name while it is healthy.
+     *
+     * <p>A policy that prefers short round trips or chooses a subset depends on the client: the
+     * member that has the sender's address, or one in the client subnet that the query carries (RFC
+     * 7871). Such responses are cached only for queries from this host. Default: {@link
+     * SelectionPolicy#DEFAULT}.
+     */
+    public abstract Builder selection(SelectionPolicy value);
+
+    /**
+     * Sets the failure domain for {@link Locality#SAME_ZONE}. It must not be empty. Default:
+     * unknown.
+     */
+    public abstract Builder availabilityZone(String value);
+
+    /**
+     * Sets the round-trip times from the named member, for {@link Locality#SHORTEST_ROUND_TRIP}.
+     * The function must be non-blocking and thread-safe. Default: unknown.
+     */
+    public abstract Builder roundTrips(Function<String, RoundTrips> value);
 
     /** Default: none; queries for names outside the zones are refused. */
     public abstract Builder recursors(RecursorConfig value);
@@ -232,6 +265,11 @@ public abstract class DnsConfig {
 
       DnsConfig config = autoBuild();
       config.requireValid();
+      Arguments.require(
+          config.availabilityZone().filter(String::isEmpty).isEmpty(),
+          "availabilityZone",
+          "\"\"",
+          "not be empty");
       return config;
     }
 

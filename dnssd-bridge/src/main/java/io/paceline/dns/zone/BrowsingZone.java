@@ -47,7 +47,7 @@ final class BrowsingZone implements Zone {
     this.origin = origin;
     this.hosts = hosts;
     this.ttls = config.ttls();
-    this.policy = SelectedInstances.narrowed(config.selection().browsing(), config.responses());
+    this.policy = SelectedInstances.narrowed(config.selection(), config.responses());
   }
 
   @Override

@@ -44,7 +44,10 @@ final class ConsulZone implements Zone {
     this.hosts = hosts;
     this.ttls = config.ttls();
     this.settings = config.responses();
-    this.policy = SelectedInstances.narrowed(config.selection().consul(), settings);
+    // Consul returns the instances of suspect members.
+    this.policy =
+        SelectedInstances.narrowed(
+            config.selection().toBuilder().suspectsEjected(false).build(), settings);
   }
 
   @Override

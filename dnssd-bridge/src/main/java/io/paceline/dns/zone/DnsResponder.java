@@ -8,7 +8,6 @@ import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.SelectionConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.records.Labels;
@@ -21,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -39,7 +39,9 @@ public final class DnsResponder {
 
   private final ZoneAuthority authority;
   private final ResponseConfig settings;
-  private final SelectionConfig selection;
+  private final SelectionPolicy policy;
+  private final String availabilityZone;
+  private final Function<String, RoundTrips> roundTripsFrom;
   private final String node;
   private final Name domain;
 
@@ -50,7 +52,9 @@ public final class DnsResponder {
     this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
     this.settings = config.responses();
-    this.selection = config.selection();
+    this.policy = config.selection();
+    this.availabilityZone = config.availabilityZone().orElse("");
+    this.roundTripsFrom = config.roundTrips();
     this.node = config.node().orElse("");
     this.domain = Labels.absolute(config.domain());
   }
@@ -257,10 +261,6 @@ public final class DnsResponder {
   }
 
   public boolean dependsOnSource() {
-    return dependsOnSource(selection.consul()) || dependsOnSource(selection.browsing());
-  }
-
-  private static boolean dependsOnSource(SelectionPolicy policy) {
     return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax().isPresent();
   }
 
@@ -271,11 +271,10 @@ public final class DnsResponder {
   private SelectionContext context(DnsQuestion question) {
     QuerySource source = question.source();
     String caller = source.name().isEmpty() ? node : source.name();
-    RoundTrips roundTrips =
-        source.isMember() ? selection.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
+    RoundTrips roundTrips = source.isMember() ? roundTripsFrom.apply(caller) : RoundTrips.UNKNOWN;
     return SelectionContext.builder(Instant.ofEpochMilli(question.nowEpochMillis()))
         .caller(caller)
-        .zone(selection.zone().orElse(""))
+        .zone(availabilityZone)
         .roundTrips(roundTrips)
         .build();
   }

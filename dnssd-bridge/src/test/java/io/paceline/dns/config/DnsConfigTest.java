@@ -27,7 +27,6 @@ class DnsConfigTest {
             .txtTagsAndMeta(true)
             .udpPayloadMax(512)
             .build();
-    var selection = SelectionConfig.builder().zone("a").build();
     var recursors =
         RecursorConfig.builder()
             .servers(List.of("127.0.0.2"))
@@ -56,14 +55,13 @@ class DnsConfigTest {
             .maxStale(MINUTE)
             .ttls(ttls)
             .responses(responses)
-            .selection(selection)
+            .availabilityZone("a")
             .recursors(recursors)
             .clientLimits(limits)
             .build();
 
     assertThat(ttls.toBuilder().build()).isEqualTo(ttls);
     assertThat(responses.toBuilder().build()).isEqualTo(responses);
-    assertThat(selection.toBuilder().build()).isEqualTo(selection);
     assertThat(recursors.toBuilder().build()).isEqualTo(recursors);
     assertThat(limits.toBuilder().build()).isEqualTo(limits);
     assertThat(config.toBuilder().build()).isEqualTo(config);

@@ -11,7 +11,6 @@ import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.SelectionConfig;
 import io.paceline.dns.query.WireExchange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -56,16 +55,12 @@ class SelectionTest {
 
   private void select(
       UnaryOperator<SelectionPolicy> policy, String zone, Function<String, RoundTrips> trips) {
-    SelectionConfig d = SelectionConfig.builder().build();
-    var settings =
-        d.toBuilder()
-            .consul(policy.apply(d.consul()))
-            .browsing(policy.apply(d.browsing()))
-            .roundTrips(trips);
-    if (!zone.isEmpty()) {
-      settings.zone(zone);
-    }
-    server = server(config -> config.selection(settings.build()));
+    server =
+        server(
+            config ->
+                (zone.isEmpty() ? config : config.availabilityZone(zone))
+                    .selection(policy.apply(SelectionPolicy.DEFAULT))
+                    .roundTrips(trips));
   }
 
   /** Instance number n lives on node n and listens on port n. */
@@ -129,16 +124,6 @@ class SelectionTest {
   void suspects_stay_listed_where_they_are_half_of_the_service() {
     catalog.instance(web(1)).instance(web(2), Suspicion.CONFIRMED);
     assertThat(listed()).isEqualTo(2);
-  }
-
-  @Test
-  void suspect_is_omitted_from_consuls_names_if_configured() {
-    catalog.instance(web(1)).instance(web(2)).instance(web(3), Suspicion.CONFIRMED);
-    select(
-        policy -> policy.toBuilder().suspectsEjected(true).build(),
-        "",
-        member -> RoundTrips.UNKNOWN);
-    assertThat(ports()).containsExactly(1, 2);
   }
 
   @Test

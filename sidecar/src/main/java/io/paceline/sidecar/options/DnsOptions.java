@@ -7,13 +7,13 @@ import static io.paceline.sidecar.options.OptionValues.toMap;
 
 import io.paceline.AgentlessConfig;
 import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.SelectionConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.sidecar.options.OptionValues.Limit;
@@ -287,13 +287,9 @@ public final class DnsOptions {
   }
 
   /** A client that is not a member has no coordinate, so all instances count as near. */
-  private SelectionConfig selection() {
-    SelectionConfig plain = SelectionConfig.builder().build();
+  private SelectionPolicy selection() {
     Locality locality = near ? Locality.SHORTEST_ROUND_TRIP : Locality.ANYWHERE;
-    return plain.toBuilder()
-        .consul(plain.consul().toBuilder().locality(locality).build())
-        .browsing(plain.browsing().toBuilder().locality(locality).build())
-        .build();
+    return SelectionPolicy.builder().locality(locality).build();
   }
 
   private RecursorConfig recursors() throws IOException {

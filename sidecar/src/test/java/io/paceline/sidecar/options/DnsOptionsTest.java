@@ -33,7 +33,7 @@ class DnsOptionsTest {
     assertThat(settings.ttls()).isEqualTo(TtlConfig.builder().build());
     assertThat(settings.responses()).isEqualTo(ResponseConfig.builder().build());
     assertThat(settings.allowStale()).isTrue();
-    assertThat(settings.selection().consul().locality()).isEqualTo(Locality.ANYWHERE);
+    assertThat(settings.selection().locality()).isEqualTo(Locality.ANYWHERE);
     assertThat(settings.maxStale()).isEqualTo(Duration.ofDays(3_650));
     assertThat(settings.recursors()).isEqualTo(RecursorConfig.builder().build());
     assertThat(settings.clientLimits()).isEqualTo(ClientLimits.builder().build());
@@ -62,7 +62,7 @@ class DnsOptionsTest {
     assertThat(settings.maxStale()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.recursors().servers())
         .containsExactly("10.0.0.1", "10.0.0.2:5353", "::1", "[::1]", "[::1]:54");
-    assertThat(settings.selection().consul().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
+    assertThat(settings.selection().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
     assertThat(settings.responses().onlyPassing()).isTrue();
     assertThat(settings.clientLimits().responsesPerSecond()).isEqualTo(50);
     assertThat(settings.responses().recordLimit()).isEqualTo(Integer.MAX_VALUE);
