@@ -15,6 +15,13 @@ module io.paceline.catalog {
   exports io.paceline.catalog.selection;
 
   // Not API.
+  exports io.paceline.catalog.adapter to
+      io.paceline.httpclient,
+      io.paceline.okhttp,
+      io.paceline.spring;
+  exports io.paceline.catalog.eligibility to
+      io.paceline.dns,
+      io.paceline.http;
   exports io.paceline.catalog.failover to
       io.paceline,
       io.paceline.gossip;

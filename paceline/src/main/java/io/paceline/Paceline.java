@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.failover.LinkedCatalog;
@@ -256,8 +257,9 @@ public final class Paceline implements AutoCloseable {
 
   /** A builder for a chooser like that of {@link #service}, to add a filter or a strategy. */
   public ServiceChooser.Builder chooser(String service) {
-    return node.map(member -> member.catalog().chooser(service).catalog(catalog))
-        .orElseGet(() -> ServiceChooser.builder(catalog, service).caller(name()));
+    return ServiceChooser.builder(catalog, service)
+        .caller(name())
+        .roundTrips(node.map(member -> member.catalog().roundTrips()).orElse(RoundTrips.UNKNOWN));
   }
 
   /**

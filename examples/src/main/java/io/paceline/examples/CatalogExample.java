@@ -11,10 +11,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.Strategy;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipCatalog;
@@ -97,13 +94,7 @@ public final class CatalogExample {
 
   private static void choose(GossipNode node) {
     // region choose
-    ServiceChooser billing =
-        node.catalog()
-            .chooser("billing")
-            .zone("eu-1a")
-            .policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build())
-            .strategy(Strategy.leastLoaded())
-            .build();
+    ServiceChooser billing = node.catalog().chooser("billing").zone("eu-1a").build();
 
     billing.choose().ifPresent(CatalogExample::call);
     // endregion

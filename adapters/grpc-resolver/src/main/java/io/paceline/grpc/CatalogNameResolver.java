@@ -136,7 +136,9 @@ final class CatalogNameResolver extends NameResolver {
     }
     Attributes attributes =
         Attributes.newBuilder()
-            .set(ChooserLoadBalancer.SOURCE, new ChooserLoadBalancer.Source(chooser, selection))
+            .set(
+                ChooserLoadBalancer.SOURCE,
+                new ChooserLoadBalancer.Source(chooser, catalog, selection))
             .build();
     listener.onResult2(
         ResolutionResult.newBuilder()

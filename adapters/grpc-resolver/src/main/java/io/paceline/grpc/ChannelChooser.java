@@ -1,6 +1,7 @@
 package io.paceline.grpc;
 
 import io.grpc.LoadBalancer.Helper;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
@@ -8,6 +9,7 @@ import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -17,10 +19,17 @@ import java.util.function.Predicate;
  */
 final class ChannelChooser {
   private final ServiceChooser chooser;
+  private final ServiceCatalog catalog;
   private final Helper helper;
 
-  ChannelChooser(ServiceChooser chooser, Helper helper) {
+  /** The selection that the resolver knows, or has been asked to read. */
+  private final AtomicReference<Selection> resolved;
+
+  ChannelChooser(
+      ServiceChooser chooser, ServiceCatalog catalog, Selection resolved, Helper helper) {
     this.chooser = chooser;
+    this.catalog = catalog;
+    this.resolved = new AtomicReference<>(resolved);
     this.helper = helper;
   }
 
@@ -40,9 +49,15 @@ final class ChannelChooser {
     }
   }
 
+  /**
+   * Returns whether an instance of an earlier selection is unchanged, and neither draining nor
+   * ejected. It may have left the selection all the same, in favour of a nearer one.
+   */
   boolean isStillEligible(ServiceEntry entry) {
     try {
-      return chooser.isStillEligible(entry);
+      return !catalog.lookup(entry.instance().service(), entry::equals).isEmpty()
+          && entry.instance().drainingUntil().isEmpty()
+          && !chooser.isEjected(entry);
     } catch (IllegalStateException closed) {
       return false;
     }
@@ -50,9 +65,9 @@ final class ChannelChooser {
 
   @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
   void end(CallAttempt attempt, CallOutcome outcome) {
-    Selection before = selection();
     attempt.end(outcome);
-    if (selection() != before) {
+    Selection now = selection(); // another user of the chooser may have changed it too
+    if (resolved.getAndSet(now) != now) {
       helper.getSynchronizationContext().execute(helper::refreshNameResolution);
     }
   }

@@ -13,6 +13,7 @@ import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext.ScheduledHandle;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Selection;
@@ -46,8 +47,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
    */
   private static final long FAILOVER_MILLIS = 1_000;
 
-  /** The chooser, and the selection that the addresses were made from. */
-  record Source(ServiceChooser chooser, Selection selection) {}
+  /** The chooser, its catalog, and the selection that the addresses were made from. */
+  record Source(ServiceChooser chooser, ServiceCatalog catalog, Selection selection) {}
 
   /** In the attributes of a resolution result. */
   static final Attributes.Key<Source> SOURCE = Attributes.Key.create("io.paceline.source");
@@ -130,7 +131,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
       handleNameResolutionError(error);
       return error;
     }
-    chooser = new ChannelChooser(given.chooser, helper);
+    chooser = new ChannelChooser(given.chooser, given.catalog, given.selection, helper);
     resolved = given.selection;
     resolution = Status.OK;
     endpoints.values().forEach(endpoint -> endpoint.isSelected = false);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry()
- *     .register(new PacelineNameResolverProvider(node.catalog(), node.catalog()::chooser));
+ *     .register(new PacelineNameResolverProvider(paceline.catalog()));
  * ManagedChannel channel =
  *     ManagedChannelBuilder.forTarget("paceline:///orders")
  *         .usePlaintext()
@@ -50,7 +50,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   }
 
   private final ServiceCatalog catalog;
-  private final Function<String, ServiceChooser.Builder> choosers;
+  private final Function<String, ServiceChooser> choosers;
 
   /**
    * Uses the default policy. An instance that is critical or draining, or whose owner is suspected
@@ -59,17 +59,18 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
    * @param catalog a node's services, or another catalog
    */
   public PacelineNameResolverProvider(ServiceCatalog catalog) {
-    this(catalog, service -> ServiceChooser.builder(catalog, service));
+    this(catalog, service -> ServiceChooser.builder(catalog, service).build());
   }
 
   /**
    * Uses a custom selection of instances.
    *
    * @param catalog a node's services, or another catalog
-   * @param choosers sets up the chooser of a service: zone, tags, health, strategy
+   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
+   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
    */
   public PacelineNameResolverProvider(
-      ServiceCatalog catalog, Function<String, ServiceChooser.Builder> choosers) {
+      ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
     this.catalog = catalog;
     this.choosers = choosers;
   }
@@ -89,7 +90,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     return new CatalogNameResolver(
         service,
         catalog,
-        choosers.apply(service).build(),
+        choosers.apply(service),
         Scheduling.of(args),
         args.getServiceConfigParser().parseServiceConfig(SERVICE_CONFIG));
   }

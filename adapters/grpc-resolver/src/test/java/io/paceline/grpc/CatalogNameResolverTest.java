@@ -152,7 +152,10 @@ class CatalogNameResolverTest {
     start(
         new PacelineNameResolverProvider(
             world.catalog,
-            name -> ServiceChooser.builder(world.catalog, name).filter(ServiceFilter.tag("v2"))));
+            name ->
+                ServiceChooser.builder(world.catalog, name)
+                    .filter(ServiceFilter.tag("v2"))
+                    .build()));
     assertThat(results).isEmpty();
 
     world.put("dc2", ServiceInstance.builder("orders").port(0).tags(List.of("v2")));

@@ -19,8 +19,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.RecordingCatalog;
@@ -28,6 +26,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -54,9 +53,13 @@ class ChooserLoadBalancerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final RecordingCatalog catalog = new RecordingCatalog();
+
+  /** The chooser's time stands still. It is far ahead, so that the resolver's timer never fires. */
+  private final Instant start = Instant.now().plus(Duration.ofDays(1));
+
   private final AtomicLong nanos = new AtomicLong();
   private final ServiceChooser.Builder chooser =
-      ServiceChooser.builder(catalog, "orders").nanoTime(nanos::get);
+      ServiceChooser.builder(catalog, "orders").clock(() -> start.plusNanos(nanos.get()));
   private final List<Runnable> closers = new ArrayList<>();
   private ManagedChannel channel = open(builder());
 
@@ -147,7 +150,7 @@ class ChooserLoadBalancerTest {
 
   @Test
   void calls_leave_the_zone_of_a_killed_instance_and_a_probe_is_requested() throws Exception {
-    chooser.zone("a").policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build());
+    chooser.zone("a");
     channel = open(builder());
     Backend near = instance("a");
     awaitAnswers("a"); // a slow first handshake must not move the calls
@@ -161,7 +164,7 @@ class ChooserLoadBalancerTest {
   @Test
   void calls_leave_the_zone_of_an_instance_without_a_handshake_and_do_not_wait_for_its_return()
       throws Exception {
-    chooser.zone("a").policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build());
+    chooser.zone("a");
     channel = open(builder());
     try (ServerSocket frozen = new ServerSocket(0)) {
       frozen.setSoTimeout((int) PATIENCE.toMillis());
@@ -229,7 +232,7 @@ class ChooserLoadBalancerTest {
 
   private ManagedChannelBuilder<?> builder() {
     NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(catalog, service -> chooser));
+    registry.register(new PacelineNameResolverProvider(catalog, service -> chooser.build()));
     return Grpc.newChannelBuilder(
         "paceline:///orders", InsecureChannelCredentials.create(), registry);
   }

@@ -51,7 +51,7 @@ class GrpcFailoverTest {
     this.cluster = cluster;
     client = cluster.start("client").paceline();
     NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(client.catalog(), client::chooser));
+    registry.register(new PacelineNameResolverProvider(client.catalog(), client::service));
     channel =
         Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create(), registry)
             .build();

@@ -3,10 +3,10 @@ package io.paceline.httpclient;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.adapter.ServiceUrls;
 import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.ServiceChoosers;
-import io.paceline.catalog.selection.ServiceUrls;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.CookieHandler;
@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link HttpClient} that sends a request for {@code http://orders/…} to an instance of that
- * service. Requests whose URL does not {@linkplain ServiceUrls#namesService name a service}, and
- * WebSockets, go to the wrapped client unchanged.
+ * service. Requests whose URL does not name a service, and WebSockets, go to the wrapped client
+ * unchanged.
+ *
+ * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
  *
  * <p>A request that could not be sent goes to another instance, within the request's timeout. A
  * call without an instance fails with a {@link NoInstanceException}. See {@link ServiceChooser} for
@@ -56,19 +58,18 @@ public final class DiscoveryHttpClient extends HttpClient {
    * @throws IllegalArgumentException if the client follows redirects
    */
   public static HttpClient wrap(HttpClient client, ServiceCatalog catalog) {
-    return wrap(client, catalog, service -> ServiceChooser.builder(catalog, service));
+    return wrap(client, catalog, service -> ServiceChooser.builder(catalog, service).build());
   }
 
   /**
    * Wraps a client.
    *
-   * @param choosers sets up the chooser of a service: zone, tags, strategy
+   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
+   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
    * @throws IllegalArgumentException if the client follows redirects
    */
   public static HttpClient wrap(
-      HttpClient client,
-      ServiceCatalog catalog,
-      Function<String, ServiceChooser.Builder> choosers) {
+      HttpClient client, ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
     requireNonNull(catalog, "catalog");
     requireNonNull(choosers, "choosers");
     if (client.followRedirects() != Redirect.NEVER) {
@@ -78,8 +79,7 @@ public final class DiscoveryHttpClient extends HttpClient {
               + ") must be NEVER: a connect failure after a redirect looks like an unsent request,"
               + " which would be sent again");
     }
-    return new DiscoveryHttpClient(
-        client, catalog, new ServiceChoosers(service -> choosers.apply(service).build()));
+    return new DiscoveryHttpClient(client, catalog, new ServiceChoosers(choosers));
   }
 
   @Override

@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.adapter.ServiceUrls;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.ServiceChoosers;
-import io.paceline.catalog.selection.ServiceUrls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -30,7 +30,9 @@ import okhttp3.Response;
 
 /**
  * Makes OkHttp send a request for {@code http://orders/…} to an instance of that service. Requests
- * whose URL does not {@linkplain ServiceUrls#namesService name a service} are not changed.
+ * whose URL does not name a service are not changed.
+ *
+ * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
  *
  * <p>A request that could not be sent goes to another instance. A call without an instance fails
  * with a {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe
@@ -61,25 +63,25 @@ public final class DiscoveryInterceptor {
    * @return the same builder
    */
   public static OkHttpClient.Builder install(OkHttpClient.Builder client, ServiceCatalog catalog) {
-    return install(client, catalog, service -> ServiceChooser.builder(catalog, service));
+    return install(client, catalog, service -> ServiceChooser.builder(catalog, service).build());
   }
 
   /**
    * Adds the interceptors to a builder. Application interceptors that were added earlier run once
    * for each call, later ones once for each attempt.
    *
-   * @param choosers sets up the chooser of a service: zone, tags, strategy
+   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
+   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
    * @return the same builder
    */
   public static OkHttpClient.Builder install(
       OkHttpClient.Builder client,
       ServiceCatalog catalog,
-      Function<String, ServiceChooser.Builder> choosers) {
+      Function<String, ServiceChooser> choosers) {
     requireNonNull(catalog, "catalog");
     requireNonNull(choosers, "choosers");
     DiscoveryInterceptor discovery =
-        new DiscoveryInterceptor(
-            catalog, new ServiceChoosers(service -> choosers.apply(service).build()));
+        new DiscoveryInterceptor(catalog, new ServiceChoosers(choosers));
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 

@@ -1,8 +1,7 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 
 /** The rules that {@code paceline.discovery.*} and {@code paceline.zone} describe. */
@@ -14,9 +13,9 @@ record DiscoveryRules(PacelineProperties properties) {
       policy.worstHealth(HealthStatus.PASSING);
     }
     if (properties.discovery().preferZone()) {
-      policy.locality(Locality.SAME_ZONE);
+      chooser.zone(properties.zone());
     }
-    return chooser.policy(policy.build()).zone(properties.zone());
+    return chooser.policy(policy.build());
   }
 
   /** The order of the discovery client. A client with a lower order replaces Paceline's choice. */

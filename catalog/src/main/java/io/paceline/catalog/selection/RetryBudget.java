@@ -52,10 +52,6 @@ final class RetryBudget {
     return false;
   }
 
-  synchronized long rejected() {
-    return rejected;
-  }
-
   private void decay(long nowNanos) {
     long elapsed = nowNanos - updatedNanos;
     if (elapsed > 0) {

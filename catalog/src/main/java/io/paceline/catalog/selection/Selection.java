@@ -2,120 +2,71 @@ package io.paceline.catalog.selection;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.hash.StableHash;
+import io.paceline.catalog.eligibility.Shares;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
- * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
- * so safe for use by many threads.
+ * The instances that a {@link ServiceChooser} chooses among at one moment, and their shares of the
+ * calls. Immutable.
  */
 public final class Selection {
   /** A selection without instances. */
-  public static final Selection EMPTY = new Selection(List.of(), new double[0], 0, Long.MAX_VALUE);
+  public static final Selection EMPTY =
+      new Selection(Shares.EMPTY, Long.MAX_VALUE, Freshness.CURRENT);
 
-  private final List<ServiceEntry> entries;
-  private final double[] cumulative;
-  private final long[] hashes;
-  private final boolean uniform;
-  private final int near;
+  private final Shares shares;
   private final long validUntilEpochMillis;
   private final Freshness freshness;
 
-  /**
-   * @param weights above zero, one for each entry
-   * @param near how many of the first entries are near
-   */
-  Selection(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
-    this.entries = List.copyOf(entries);
-    this.cumulative = cumulative(weights);
-    this.hashes = entries.stream().mapToLong(Selection::hash).toArray();
-    this.uniform = Arrays.stream(weights).distinct().count() <= 1;
-    this.near = near;
-    this.validUntilEpochMillis = validUntilEpochMillis;
-    this.freshness = Freshness.CURRENT;
-  }
-
-  private Selection(Selection other, long validUntilEpochMillis, Freshness freshness) {
-    this.entries = other.entries;
-    this.cumulative = other.cumulative;
-    this.hashes = other.hashes;
-    this.uniform = other.uniform;
-    this.near = other.near;
+  Selection(Shares shares, long validUntilEpochMillis, Freshness freshness) {
+    this.shares = shares;
     this.validUntilEpochMillis = validUntilEpochMillis;
     this.freshness = freshness;
   }
 
   Selection withFreshness(Freshness value) {
-    return value.equals(freshness) ? this : new Selection(this, validUntilEpochMillis, value);
+    return new Selection(shares, validUntilEpochMillis, value);
   }
 
-  Selection expiringBy(long epochMillis) {
-    return new Selection(this, Math.min(epochMillis, validUntilEpochMillis), freshness);
+  Shares shares() {
+    return shares;
   }
 
-  /** The instances at these ascending indexes, with their shares in the same proportion. */
-  Selection only(int[] indexes) {
-    return new Selection(
-            Arrays.stream(indexes).mapToObj(entries::get).toList(),
-            Arrays.stream(indexes).mapToDouble(i -> uniform ? 1 : share(i)).toArray(),
-            (int) Arrays.stream(indexes).filter(i -> i < near).count(),
-            validUntilEpochMillis)
-        .withFreshness(freshness);
-  }
-
-  private static double[] cumulative(double[] weights) {
-    double[] sums = weights.clone();
-    for (int i = 1; i < sums.length; i++) {
-      sums[i] += sums[i - 1];
-    }
-    return sums;
-  }
-
-  /** The near instances, then the far ones, each group in the order of the view. */
+  /** Returns the instances: first the near ones, then the far ones. */
   public List<ServiceEntry> entries() {
-    return entries;
+    return shares.entries();
   }
 
-  /** The number of instances. */
+  /** Returns the number of instances. */
   public int size() {
-    return entries.size();
+    return shares.size();
   }
 
-  /** Whether no instance is eligible. */
+  /** Returns whether no instance is eligible. */
   public boolean isEmpty() {
-    return entries.isEmpty();
+    return shares.isEmpty();
   }
 
-  /** Whether no instance is shown, but an eligible one may exist. */
+  /** Returns whether the selection is empty, but an eligible instance may exist. */
   public boolean isUnknown() {
     return isEmpty() && !freshness.isCurrent();
   }
 
-  /** The freshness of the view that it was made from; current if it was made from a list. */
+  /** Returns how current the catalog's knowledge of the service is. */
   public Freshness freshness() {
     return freshness;
   }
 
-  /** How many of the first {@link #entries} are near; with {@link Locality#ANYWHERE} all are. */
-  public int near() {
-    return near;
-  }
-
-  /** The part of all work that an instance should get, above 0 and up to 1. */
+  /** Returns the share of the calls for the instance at this index, above 0 and up to 1. */
   public double share(int index) {
-    double below = index == 0 ? 0 : cumulative[index - 1];
-    return (cumulative[index] - below) / total();
+    return shares.share(index);
   }
 
   /**
-   * When drain, warm-up, the end of an ejection or new round trips change this selection; absent if
-   * only a change of the catalog does.
+   * Returns when a drain, a warm-up, the end of an ejection or new round trips change this
+   * selection. It is absent if only a change of the catalog or a new ejection does.
    */
   public Optional<Instant> validUntil() {
     return validUntilEpochMillis == Long.MAX_VALUE
@@ -123,90 +74,13 @@ public final class Selection {
         : Optional.of(Instant.ofEpochMilli(validUntilEpochMillis));
   }
 
-  /** {@link #validUntil} without allocation; {@link Long#MAX_VALUE} if absent. */
+  /** Like {@link #validUntil}, without allocation; {@link Long#MAX_VALUE} if absent. */
   long validUntilEpochMillis() {
     return validUntilEpochMillis;
   }
 
-  /**
-   * Distinct instances in weighted random order, to be tried in sequence. An instance with twice
-   * the share is twice as likely to be first [1].
-   *
-   * <p>[1] P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information
-   * Processing Letters 97(5), 2006.
-   *
-   * @param max the maximum number of instances
-   */
-  public List<ServiceEntry> shuffled(int max, RandomGenerator random) {
-    record Ticket(double time, ServiceEntry entry) {}
-    List<Ticket> tickets = new ArrayList<>(size());
-    for (int i = 0; i < size(); i++) {
-      tickets.add(new Ticket(-Math.log(1 - random.nextDouble()) / share(i), entries.get(i)));
-    }
-    tickets.sort((a, b) -> Double.compare(a.time, b.time));
-    return tickets.stream().limit(max).map(Ticket::entry).toList();
-  }
-
-  /** All have the same share. */
-  boolean isUniform() {
-    return uniform;
-  }
-
-  /** The instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive). */
-  int at(double point) {
-    if (uniform) {
-      return (int) (point * size());
-    }
-    int found = Arrays.binarySearch(cumulative, point * total());
-    return Math.min(found < 0 ? -found - 1 : found + 1, size() - 1);
-  }
-
-  /**
-   * The instance that a key belongs to: the one with the highest score (rendezvous hashing [1] with
-   * weights [2]). Adding or removing an instance moves only its own keys, and all callers agree
-   * without coordination.
-   *
-   * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
-   * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
-   * SDC 2015: the score is -weight / ln(hash), which gives shares in exact proportion.
-   */
-  int rendezvous(long keyHash) {
-    int best = 0;
-    double bestScore = -1;
-    for (int i = 0; i < hashes.length; i++) {
-      double score = score(keyHash, hashes[i], share(i));
-      if (score > bestScore) {
-        best = i;
-        bestScore = score;
-      }
-    }
-    return best;
-  }
-
-  /** Hashes the stable identity of an instance: its node and id. */
-  static long hash(ServiceEntry entry) {
-    return StableHash.mix(
-        StableHash.of(entry.node().name()) * 31 + StableHash.of(entry.instance().id()));
-  }
-
-  static double score(long keyHash, long entryHash, double weight) {
-    long bits = StableHash.mix(keyHash ^ entryHash) >>> 11;
-    return -weight / Math.log((bits + 0.5) * 0x1p-53); // above 0 and below 1
-  }
-
-  private double total() {
-    return cumulative[cumulative.length - 1];
-  }
-
   @Override
   public String toString() {
-    return IntStream.range(0, size())
-        .mapToObj(
-            i ->
-                "%s/%s %.3f"
-                    .formatted(
-                        entries.get(i).node().name(), entries.get(i).instance().id(), share(i)))
-        .toList()
-        .toString();
+    return shares.toString();
   }
 }

@@ -8,15 +8,24 @@ import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.eligibility.Selector;
+import io.paceline.catalog.eligibility.Shares;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,6 +144,7 @@ public final class ServiceChooser {
   private final ServiceCatalog catalog;
   private final String service;
   private final Builder settings;
+  private final SelectionPolicy policy;
   private final Strategy strategy;
   private final RetryBudget retryBudget;
   private final AtomicLong ejectionChanges = new AtomicLong();
@@ -146,6 +156,7 @@ public final class ServiceChooser {
     this.catalog = settings.catalog;
     this.service = settings.service;
     this.settings = settings.copy();
+    this.policy = settings.policyWithZone();
     this.strategy = settings.strategy;
     this.retryBudget = new RetryBudget(service, settings.nanoTime.getAsLong());
     catalog.load(service);
@@ -170,7 +181,7 @@ public final class ServiceChooser {
     if (now.selection.isEmpty()) {
       return Optional.empty();
     }
-    return now.chosen.get(strategy.choose(now.selection, now, key)).present;
+    return now.chosen.get(strategy.choose(now.selection.shares(), now, key)).present;
   }
 
   /**
@@ -190,7 +201,7 @@ public final class ServiceChooser {
     if (usable.length == 0) {
       return Optional.empty();
     }
-    int index = strategy.choose(now.selection.only(usable), i -> now.cost(usable[i]), key);
+    int index = strategy.choose(now.selection.shares().only(usable), i -> now.cost(usable[i]), key);
     return now.chosen.get(usable[index]).present;
   }
 
@@ -198,11 +209,6 @@ public final class ServiceChooser {
   public NoInstanceException noInstance() {
     State now = state();
     return NoInstanceException.of(service, now.anywhere, now.view.entries().size());
-  }
-
-  /** How many retries the retry budget has rejected. */
-  public long retriesRejected() {
-    return retryBudget.rejected();
   }
 
   /**
@@ -241,16 +247,10 @@ public final class ServiceChooser {
     return state().selection;
   }
 
-  /**
-   * Whether an instance of an earlier selection is unchanged, and neither draining nor ejected. It
-   * may have left the selection all the same, in favour of a nearer one or of another subset.
-   */
-  public boolean isStillEligible(ServiceEntry entry) {
-    State now = state();
-    return now.view.entries().contains(entry)
-        && entry.instance().drainingUntil().isEmpty()
-        && now.observed.loads.containsKey(Identity.of(entry))
-        && !now.observed.isEjected(entry);
+  /** Returns whether this chooser has ejected the instance, because calls to it failed. */
+  public boolean isEjected(ServiceEntry entry) {
+    Observed observed = state().observed;
+    return observed.loads.containsKey(Identity.of(entry)) && observed.isEjected(entry);
   }
 
   CallAttempt begin(Chosen chosen) {
@@ -317,7 +317,7 @@ public final class ServiceChooser {
     Routed last = routed;
     if (last == null || last.version != snapshot.version()) {
       Predicate<ServiceEntry> wanted =
-          ServiceFilter.atLeast(settings.policy.worstHealth()).and(settings.filter);
+          ServiceFilter.atLeast(policy.worstHealth()).and(settings.filter);
       RemoteDatacenter target =
           Failover.target(
               snapshot.service(service).entries(),
@@ -385,17 +385,18 @@ public final class ServiceChooser {
   private Selection select(Origin origin, Observed observed) {
     // Round trips are known by node name, which is unique only in the local datacenter.
     RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
-    Selection selection =
+    Shares shares =
         Selector.select(
-                origin.view.select(settings.filter),
-                settings.policy,
-                settings.context(roundTrips),
-                observed::isEjected)
-            .withFreshness(origin.view.freshness());
-    return observed.validNanos == 0
-        ? selection
-        : selection.expiringBy(
-            settings.clock.millis() + TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1);
+            origin.view.select(settings.filter),
+            policy,
+            settings.context(roundTrips),
+            observed::isEjected);
+    long validUntil = shares.validUntilEpochMillis();
+    if (observed.validNanos > 0) {
+      long untilReturn = TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1;
+      validUntil = Math.min(validUntil, settings.clock.millis() + untilReturn);
+    }
+    return new Selection(shares, validUntil, origin.view.freshness());
   }
 
   /** An instance keeps its load while it is in the view. One that was critical starts afresh. */
@@ -422,7 +423,7 @@ public final class ServiceChooser {
   /** Builds a chooser. Every setting has a default. Not thread-safe. */
   public static final class Builder {
     private final String service;
-    private ServiceCatalog catalog;
+    private final ServiceCatalog catalog;
     private Strategy strategy = Strategy.leastLoaded();
     private SelectionPolicy policy = SelectionPolicy.DEFAULT;
     private Predicate<? super ServiceEntry> filter = entry -> true;
@@ -458,10 +459,18 @@ public final class ServiceChooser {
           .build();
     }
 
-    /** Replaces the catalog that the instances come from. */
-    public Builder catalog(ServiceCatalog value) {
-      catalog = requireNonNull(value, "catalog");
-      return this;
+    private SelectionPolicy policyWithZone() {
+      if (zone.isEmpty()) {
+        Arguments.require(
+            policy.locality() != Locality.SAME_ZONE, "zone", "none", "be set for SAME_ZONE");
+        return policy;
+      }
+      Arguments.require(
+          policy.locality() != Locality.SHORTEST_ROUND_TRIP,
+          "zone",
+          zone,
+          "not be combined with SHORTEST_ROUND_TRIP");
+      return policy.toBuilder().locality(Locality.SAME_ZONE).build();
     }
 
     /** The strategy; least loaded by default. Use a separate object for each chooser. */
@@ -491,7 +500,11 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** For {@link Locality#SAME_ZONE}; unknown by default. */
+    /**
+     * Prefers the instances in this zone: they get all calls while enough of them are eligible.
+     * This sets the policy's locality to {@link Locality#SAME_ZONE}. By default, or if the text is
+     * empty, no zone is preferred.
+     */
     public Builder zone(String value) {
       zone = requireNonNull(value, "zone");
       return this;
@@ -503,19 +516,23 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** The wall clock, for drain and warm-up. */
+    /**
+     * Sets the clock for drains, warm-ups and ejections, so that a test can control the time. By
+     * default, the chooser uses the system's clock, and measures ejections with {@link
+     * System#nanoTime}.
+     */
     public Builder clock(InstantSource value) {
       clock = requireNonNull(value, "clock");
+      nanoTime = () -> Instant.EPOCH.until(value.instant(), ChronoUnit.NANOS);
       return this;
     }
 
-    /** The clock for ejections: {@link System#nanoTime} by default. */
-    public Builder nanoTime(LongSupplier value) {
-      nanoTime = requireNonNull(value, "nanoTime");
-      return this;
-    }
-
-    /** Builds the chooser; later changes to this builder do not affect it. */
+    /**
+     * Builds the chooser; later changes to this builder do not affect it.
+     *
+     * @throws IllegalArgumentException if the policy's locality is {@link Locality#SAME_ZONE} and
+     *     no zone is set, or {@link Locality#SHORTEST_ROUND_TRIP} and a zone is set
+     */
     public ServiceChooser build() {
       return new ServiceChooser(this);
     }

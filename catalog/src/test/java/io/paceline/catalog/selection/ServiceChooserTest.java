@@ -1,19 +1,23 @@
 package io.paceline.catalog.selection;
 
+import static io.paceline.catalog.eligibility.Instances.nodes;
+import static io.paceline.catalog.eligibility.Instances.on;
 import static io.paceline.catalog.selection.CallOutcome.CONNECT_FAILURE;
 import static io.paceline.catalog.selection.CallOutcome.NO_RESPONSE;
 import static io.paceline.catalog.selection.CallOutcome.SERVER_ERROR;
 import static io.paceline.catalog.selection.CallOutcome.SUCCESS;
-import static io.paceline.catalog.selection.Instances.nodes;
-import static io.paceline.catalog.selection.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.eligibility.Instances;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,9 +90,8 @@ class ServiceChooserTest {
 
   private ServiceChooser.Builder chooser() {
     return ServiceChooser.builder(catalog, "web")
-        .strategy(Strategies.leastLoaded(() -> random))
-        .clock(() -> Instant.ofEpochMilli(START_MILLIS + nanos.get() / 1_000_000))
-        .nanoTime(nanos::get);
+        .strategy(Strategy.leastLoaded(() -> random))
+        .clock(() -> Instant.ofEpochMilli(START_MILLIS).plusNanos(nanos.get()));
   }
 
   private void pass(Duration time) {
@@ -187,8 +190,8 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     ServiceChooser other = chooser().build();
     call(chooser, "b", failure);
-    assertThat(nodes(chooser.selection())).containsExactly("a");
-    assertThat(nodes(other.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
+    assertThat(nodes(other.selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -196,9 +199,9 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     call(chooser, "a", CONNECT_FAILURE);
     call(chooser, "b", CONNECT_FAILURE);
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
     call(chooser, "a", SUCCESS);
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
 
     call(chooser, "b", CONNECT_FAILURE);
     assertReturnsAfter(chooser, 10);
@@ -208,8 +211,7 @@ class ServiceChooserTest {
   void while_all_instances_are_ejected_those_of_other_zones_are_used_too() {
     catalog.put(Instances.inZone("here", "a"));
     catalog.put(Instances.inZone("there", "b"));
-    SelectionPolicy near = SelectionPolicy.builder().locality(Locality.SAME_ZONE).build();
-    ServiceChooser chooser = chooser().zone("here").policy(near).build();
+    ServiceChooser chooser = chooser().zone("here").build();
     call(chooser, "a", CONNECT_FAILURE).retry().orElseThrow().end(NO_RESPONSE);
 
     assertThat(call(chooser, "a", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
@@ -217,12 +219,12 @@ class ServiceChooserTest {
   }
 
   @Test
-  void an_instance_is_still_eligible_until_it_is_ejected_or_changes() {
+  void only_an_instance_whose_call_failed_counts_as_ejected() {
     ServiceChooser chooser = chooserOf("a", "b", "c");
     List<ServiceEntry> before = chooser.selection().entries();
     call(chooser, "a", NO_RESPONSE);
     catalog.deregister("b");
-    assertThat(before).map(chooser::isStillEligible).containsExactly(false, false, true);
+    assertThat(before).map(chooser::isEjected).containsExactly(true, false, false);
   }
 
   @Test
@@ -246,7 +248,7 @@ class ServiceChooserTest {
     answered.end(SUCCESS);
     assertReturnsAfter(chooser, 5);
     lost.end(NO_RESPONSE);
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -263,7 +265,7 @@ class ServiceChooserTest {
       restart.run();
       assertThat(chooser.choose()).isPresent();
       catalog.put(on("b"));
-      assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+      assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
     }
   }
 
@@ -273,15 +275,14 @@ class ServiceChooserTest {
     call(chooser, "b", CONNECT_FAILURE);
     catalog.put(on("b", b -> b.tags("changed")));
     catalog.put(on("c"));
-    assertThat(nodes(chooser.selection())).containsExactly("a", "c");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "c");
   }
 
   @Test
   void calls_leave_the_zone_when_its_only_instance_is_ejected() {
     catalog.put(Instances.inZone("here", "a"));
     catalog.put(Instances.inZone("there", "b"));
-    SelectionPolicy near = SelectionPolicy.builder().locality(Locality.SAME_ZONE).build();
-    ServiceChooser chooser = chooser().zone("here").policy(near).build();
+    ServiceChooser chooser = chooser().zone("here").build();
     assertThat(call(chooser, "a", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
         .contains("b");
   }
@@ -292,7 +293,7 @@ class ServiceChooserTest {
     CallAttempt slow = chosen(chooser, "b").begin();
     call(chooser, "b", SUCCESS);
     slow.end(NO_RESPONSE);
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -301,9 +302,9 @@ class ServiceChooserTest {
     for (int i = 0; i < 9; i++) {
       call(chooser, "b", i == 4 ? SUCCESS : SERVER_ERROR);
     }
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
     call(chooser, "b", SERVER_ERROR);
-    assertThat(nodes(chooser.selection())).containsExactly("a");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
   }
 
   @Test
@@ -349,7 +350,23 @@ class ServiceChooserTest {
       pass(Duration.ofMillis(10));
     }
     assertThat(retries).isBetween(3_000, 3_100);
-    assertThat(chooser.retriesRejected()).isEqualTo(10_000 - retries);
+  }
+
+  @Test
+  void a_zone_alone_is_a_preference() {
+    catalog.put(Instances.inZone("here", "a"));
+    catalog.put(Instances.inZone("there", "b"));
+    assertThat(nodes(chooser().zone("here").build().selection().entries())).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SAME_ZONE, ''", "SHORTEST_ROUND_TRIP, here"})
+  void a_zone_and_a_locality_that_contradict_each_other_are_rejected(
+      Locality locality, String zone) {
+    SelectionPolicy policy = SelectionPolicy.builder().locality(locality).build();
+    assertThatIllegalArgumentException()
+        .isThrownBy(chooser().policy(policy).zone(zone)::build)
+        .withMessageContainingAll("zone", locality.name());
   }
 
   @Test
@@ -383,10 +400,10 @@ class ServiceChooserTest {
 
   private void assertReturnsAfter(ServiceChooser chooser, int seconds) {
     pass(Duration.ofSeconds(seconds).minusNanos(1));
-    assertThat(nodes(chooser.selection())).containsExactly("a");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
     assertThat(chooser.selection().validUntil()).isPresent();
     pass(Duration.ofNanos(1));
-    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
   }
 
   private CallAttempt call(ServiceChooser chooser, String node, CallOutcome outcome) {

@@ -1,12 +1,16 @@
 package io.paceline.catalog.selection;
 
-import static io.paceline.catalog.selection.Instances.many;
-import static io.paceline.catalog.selection.Instances.on;
+import static io.paceline.catalog.eligibility.Instances.many;
+import static io.paceline.catalog.eligibility.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
 
+import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.eligibility.Selector;
+import io.paceline.catalog.eligibility.Shares;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +25,9 @@ class StrategyTest {
 
   @Test
   void round_robin_takes_turns_wherever_it_begins() {
-    Selection three = select(many(3));
+    Shares three = select(many(3));
     for (int first : new int[] {0, 1, 2, Integer.MAX_VALUE - 1}) {
-      Strategy turns = Strategies.roundRobin(first);
+      Strategy turns = Strategy.roundRobin(first);
       List<Integer> chosen = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         chosen.add(turns.choose(three, IDLE, ""));
@@ -34,8 +38,8 @@ class StrategyTest {
 
   @Test
   void weighted_round_robin_keeps_each_instance_near_its_share_in_any_sequence() {
-    Selection selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
-    Strategy turns = Strategies.roundRobin(random.nextInt(1_000_000));
+    Shares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
+    Strategy turns = Strategy.roundRobin(random.nextInt(1_000_000));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
       count[turns.choose(selection, IDLE, "")]++;
@@ -49,8 +53,8 @@ class StrategyTest {
 
   @Test
   void random_choices_follow_the_weights() {
-    Selection selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
-    int[] count = choices(Strategies.randomWeighted(() -> random), selection, IDLE);
+    Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
+    int[] count = choices(Strategy.randomWeighted(() -> random), selection, IDLE);
     assertThat(count[0] / 20_000.0).as("seed %s", seed).isEqualTo(0.1, offset(0.02));
     assertThat(count[1] / 20_000.0).as("seed %s", seed).isEqualTo(0.3, offset(0.02));
   }
@@ -58,7 +62,7 @@ class StrategyTest {
   @Test
   void the_most_loaded_of_all_is_never_the_choice_of_two() {
     Loads loads = index -> index == 2 ? 100 : index;
-    int[] count = choices(Strategies.leastLoaded(() -> random), select(many(4)), loads);
+    int[] count = choices(Strategy.leastLoaded(() -> random), select(many(4)), loads);
     assertThat(count[2]).as("seed %s", seed).isZero();
     assertThat(count[0]).as("seed %s", seed).isGreaterThan(count[1]);
     assertThat(count[3]).as("seed %s", seed).isPositive();
@@ -66,21 +70,21 @@ class StrategyTest {
 
   @Test
   void load_is_compared_relative_to_the_share() {
-    Selection selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
-    assertThat(choices(Strategies.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0])
+    Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
+    assertThat(choices(Strategy.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0])
         .isZero();
-    assertThat(choices(Strategies.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1])
+    assertThat(choices(Strategy.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1])
         .isZero();
   }
 
   @Test
   void one_instance_is_always_the_least_loaded() {
-    assertThat(Strategies.leastLoaded(() -> random).choose(select(many(1)), IDLE, "")).isZero();
+    assertThat(Strategy.leastLoaded(() -> random).choose(select(many(1)), IDLE, "")).isZero();
   }
 
   @Test
   void rendezvous_gives_a_key_the_same_instance_and_shares_keys_by_weight() {
-    Selection selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
+    Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
     Strategy rendezvous = Strategy.rendezvousHash();
     int[] count = new int[3];
     for (int i = 0; i < 20_000; i++) {
@@ -95,8 +99,8 @@ class StrategyTest {
   @Test
   void an_instance_that_goes_moves_only_its_own_keys() {
     List<ServiceEntry> ten = many(10);
-    Selection before = select(ten);
-    Selection after = select(ten.subList(0, 9));
+    Shares before = select(ten);
+    Shares after = select(ten.subList(0, 9));
     Strategy rendezvous = Strategy.rendezvousHash();
     int moved = 0;
     for (int i = 0; i < 10_000; i++) {
@@ -108,7 +112,7 @@ class StrategyTest {
     assertThat(moved / 10_000.0).isEqualTo(0.1, offset(0.02));
   }
 
-  private static int[] choices(Strategy strategy, Selection selection, Loads loads) {
+  private static int[] choices(Strategy strategy, Shares selection, Loads loads) {
     int[] count = new int[selection.size()];
     for (int i = 0; i < 20_000; i++) {
       count[strategy.choose(selection, loads, "")]++;
@@ -116,7 +120,7 @@ class StrategyTest {
     return count;
   }
 
-  private static Selection select(List<ServiceEntry> entries) {
+  private static Shares select(List<ServiceEntry> entries) {
     return Selector.select(entries, SelectionPolicy.DEFAULT, SelectionContext.at(Instant.EPOCH));
   }
 

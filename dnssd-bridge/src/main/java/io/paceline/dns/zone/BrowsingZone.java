@@ -1,10 +1,10 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.records.CacheDependency;

@@ -2,10 +2,10 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.RoundTrips;
-import io.paceline.catalog.selection.SelectionContext;
-import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
+import io.paceline.catalog.eligibility.SelectionContext;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.records.CacheDependency;

@@ -3,13 +3,12 @@ package io.paceline.dns.zone;
 import static io.paceline.dns.records.SrvRecords.configuredWeight;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.Selection;
-import io.paceline.catalog.selection.SelectionContext;
-import io.paceline.catalog.selection.SelectionPolicy;
-import io.paceline.catalog.selection.Selector;
+import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.eligibility.Selector;
+import io.paceline.catalog.eligibility.Shares;
 import io.paceline.dns.config.ResponseConfig;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,8 +42,8 @@ record SelectedInstances(
       List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
     List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
     List<ServiceEntry> weighted = all.stream().filter(e -> configuredWeight(e) > 0).toList();
-    Selection first = Selector.select(weighted, policy, context);
-    Selection last = Selector.select(weightless, policy, context);
+    Shares first = Selector.select(weighted, policy, context);
+    Shares last = Selector.select(weightless, policy, context);
     List<Integer> selectedWeights = weights(first);
     List<ServiceEntry> entries = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
@@ -56,7 +55,7 @@ record SelectedInstances(
       entries.add(last.entries().get(i));
       weights.add(0);
     }
-    long until = Math.min(expiryMillis(first), expiryMillis(last));
+    long until = Math.min(first.validUntilEpochMillis(), last.validUntilEpochMillis());
     return new SelectedInstances(entries, weights, until);
   }
 
@@ -86,7 +85,7 @@ record SelectedInstances(
     return hash ^ hash >>> 16;
   }
 
-  private static List<Integer> weights(Selection selection) {
+  private static List<Integer> weights(Shares selection) {
     double most = 0; // share for a weight of 1, among instances at their full weight
     double greatest = 0;
     double least = Double.MAX_VALUE;
@@ -105,9 +104,5 @@ record SelectedInstances(
               : Math.max(1, (int) Math.round(selection.share(i) / greatest * WEIGHT_MAX)));
     }
     return weights;
-  }
-
-  private static long expiryMillis(Selection selection) {
-    return selection.validUntil().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
   }
 }

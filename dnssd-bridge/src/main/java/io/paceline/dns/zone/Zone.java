@@ -4,7 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.eligibility.SelectionContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -2,12 +2,12 @@ package io.paceline.dns.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.RoundTrips;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.cluster;
 
+import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
 
 /**

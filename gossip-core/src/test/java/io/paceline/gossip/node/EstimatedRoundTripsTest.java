@@ -3,11 +3,11 @@ package io.paceline.gossip.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.RoundTrips;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;

@@ -3,9 +3,9 @@ package io.paceline.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.access.Right;
 import io.paceline.http.agent.AgentServiceApi;

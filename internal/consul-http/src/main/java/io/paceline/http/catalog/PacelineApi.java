@@ -2,12 +2,12 @@ package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.SelectionContext;
-import io.paceline.catalog.selection.SelectionPolicy;
-import io.paceline.catalog.selection.Selector;
+import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.eligibility.Selector;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.LocalAgent;

@@ -1,10 +1,10 @@
 package io.paceline.http.local;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.NoInstanceException.Reason;
@@ -18,6 +20,7 @@ import java.net.ConnectException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,9 +60,15 @@ public abstract class HttpCallerContract {
   protected abstract Future<String> post(String url, String body, Duration timeout);
 
   /** Picks the first eligible node by name, so that a test knows where a call goes. */
-  protected final ServiceChooser.Builder chooser(String service) {
-    ServiceChooser.Builder builder = ServiceChooser.builder(catalog, service).nanoTime(() -> 0);
-    return isBalanced ? builder : builder.strategy((selection, loads, key) -> 0);
+  protected final ServiceChooser chooser(String service) {
+    ServiceChooser.Builder builder =
+        ServiceChooser.builder(catalog, service).clock(InstantSource.fixed(Instant.now()));
+    if (!isBalanced) {
+      builder
+          .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
+          .roundTrips(node -> node.charAt(0));
+    }
+    return builder.build();
   }
 
   /** Starts and registers an instance that responds with its name. */

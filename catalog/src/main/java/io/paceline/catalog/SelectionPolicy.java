@@ -1,7 +1,6 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -12,6 +11,18 @@ public abstract class SelectionPolicy {
 
   /** Considers health, suspicion, weight, drain and warm-up, but not locality. */
   public static final SelectionPolicy DEFAULT = builder().build();
+
+  /**
+   * Defines which instances are near. They receive all traffic while enough of them are eligible.
+   */
+  public enum Locality {
+    /** All instances. */
+    ANYWHERE,
+    /** Instances in the caller's zone, or all instances if that zone is unknown. */
+    SAME_ZONE,
+    /** Instances whose estimated round trip is within the policy's tolerance of the shortest. */
+    SHORTEST_ROUND_TRIP
+  }
 
   SelectionPolicy() {}
 

@@ -1,7 +1,9 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.adapter;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.ServiceChooser;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;

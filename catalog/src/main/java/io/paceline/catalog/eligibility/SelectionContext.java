@@ -1,6 +1,7 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.eligibility;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.catalog.RoundTrips;
 import io.paceline.validation.Arguments;
 import java.time.Instant;
 import java.util.Optional;

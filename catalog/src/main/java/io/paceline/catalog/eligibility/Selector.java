@@ -1,10 +1,11 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.eligibility;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Suspicion;
 import io.paceline.hash.StableHash;
 import java.time.Instant;
@@ -54,13 +55,13 @@ public final class Selector {
    * @param entries all instances, including unhealthy ones, which determine how much work spills
    *     over from a zone
    */
-  public static Selection select(
+  public static Shares select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
     return select(entries, policy, context, entry -> false);
   }
 
-  /** The same for a caller that has ejected instances. They count as unhealthy, unless all do. */
-  static Selection select(
+  /** Selects for a caller that has ejected instances. They count as unhealthy, unless all do. */
+  public static Shares select(
       List<ServiceEntry> entries,
       SelectionPolicy policy,
       SelectionContext context,
@@ -68,13 +69,7 @@ public final class Selector {
     return new Selector(policy, context).select(entries, isEjected);
   }
 
-  /** The same for a view. The selection has its freshness. */
-  public static Selection select(
-      ServiceView view, SelectionPolicy policy, SelectionContext context) {
-    return select(view.entries(), policy, context).withFreshness(view.freshness());
-  }
-
-  private Selection select(List<ServiceEntry> all, Predicate<ServiceEntry> isEjected) {
+  private Shares select(List<ServiceEntry> all, Predicate<ServiceEntry> isEjected) {
     List<ServiceEntry> healthy = healthy(all);
     List<ServiceEntry> fit = eligible(healthy.stream().filter(isEjected.negate()).toList());
     boolean areAllEjected = fit.isEmpty();
@@ -82,7 +77,7 @@ public final class Selector {
       fit = eligible(healthy);
     }
     if (fit.isEmpty()) {
-      return Selection.EMPTY;
+      return Shares.EMPTY;
     }
     // The near instances may be the dead ones, and no further ejection could move the calls.
     Predicate<ServiceEntry> isNear = areAllEjected ? entry -> true : nearness(all, fit);
@@ -94,7 +89,7 @@ public final class Selector {
     double[] weights = new double[chosen.size()];
     spread(near, nearShare, weights, 0);
     spread(far, 1 - nearShare, weights, near.size());
-    return new Selection(chosen, weights, near.size(), validUntil(all));
+    return new Shares(chosen, weights, near.size(), validUntil(all));
   }
 
   // Eligibility.
@@ -144,7 +139,7 @@ public final class Selector {
     long caller = StableHash.of(context.caller().orElse(""));
     List<ServiceEntry> chosen =
         entries.stream()
-            .sorted(Comparator.comparingDouble(e -> -Selection.score(caller, Selection.hash(e), 1)))
+            .sorted(Comparator.comparingDouble(e -> -Shares.score(caller, Shares.hash(e), 1)))
             .limit(max)
             .toList();
     return entries.stream().filter(chosen::contains).toList(); // in the order of the view

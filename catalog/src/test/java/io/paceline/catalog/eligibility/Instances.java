@@ -1,4 +1,4 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.eligibility;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
@@ -11,33 +11,33 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Instances of the service "web", one on each node. */
-final class Instances {
+public final class Instances {
   private Instances() {}
 
-  static ServiceEntry on(String node) {
+  public static ServiceEntry on(String node) {
     return on(node, builder -> builder);
   }
 
-  static ServiceEntry on(String node, UnaryOperator<ServiceInstance.Builder> with) {
+  public static ServiceEntry on(String node, UnaryOperator<ServiceInstance.Builder> with) {
     ServiceInstance instance =
         with.apply(ServiceInstance.builder("web").node(node).port(80)).build();
     return ServiceEntry.of(instance, NodeEntry.builder(node, "192.0.2.1", "dc1").build());
   }
 
-  static ServiceEntry in(HealthStatus health, String node) {
+  public static ServiceEntry in(HealthStatus health, String node) {
     return on(node, b -> b.checks(List.of(CheckReport.builder("c", health).name("").build())));
   }
 
-  static ServiceEntry suspect(Suspicion suspicion, String node) {
+  public static ServiceEntry suspect(Suspicion suspicion, String node) {
     ServiceEntry entry = on(node);
     return ServiceEntry.of(entry.instance(), entry.node(), suspicion);
   }
 
-  static ServiceEntry inZone(String zone, String node) {
+  public static ServiceEntry inZone(String zone, String node) {
     return on(node, b -> b.zone(zone));
   }
 
-  static List<ServiceEntry> many(int count) {
+  public static List<ServiceEntry> many(int count) {
     List<ServiceEntry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       entries.add(on("n%04d".formatted(i)));
@@ -46,11 +46,11 @@ final class Instances {
   }
 
   /** The nodes of a selection in its order. */
-  static List<String> nodes(Selection selection) {
+  public static List<String> nodes(Shares selection) {
     return nodes(selection.entries());
   }
 
-  static List<String> nodes(List<ServiceEntry> entries) {
+  public static List<String> nodes(List<ServiceEntry> entries) {
     return entries.stream().map(entry -> entry.node().name()).toList();
   }
 }

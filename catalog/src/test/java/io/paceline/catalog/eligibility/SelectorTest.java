@@ -1,17 +1,20 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.eligibility;
 
-import static io.paceline.catalog.selection.Instances.in;
-import static io.paceline.catalog.selection.Instances.inZone;
-import static io.paceline.catalog.selection.Instances.many;
-import static io.paceline.catalog.selection.Instances.nodes;
-import static io.paceline.catalog.selection.Instances.on;
-import static io.paceline.catalog.selection.Instances.suspect;
+import static io.paceline.catalog.eligibility.Instances.in;
+import static io.paceline.catalog.eligibility.Instances.inZone;
+import static io.paceline.catalog.eligibility.Instances.many;
+import static io.paceline.catalog.eligibility.Instances.nodes;
+import static io.paceline.catalog.eligibility.Instances.on;
+import static io.paceline.catalog.eligibility.Instances.suspect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.offset;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
@@ -41,7 +44,7 @@ class SelectorTest {
                 b.weights(Weights.of(9, 3))
                     .checks(
                         List.of(CheckReport.builder("c", HealthStatus.WARNING).name("").build())));
-    Selection selection = select(on("a"), warning, in(HealthStatus.CRITICAL, "c"));
+    Shares selection = select(on("a"), warning, in(HealthStatus.CRITICAL, "c"));
     assertThat(nodes(selection)).containsExactly("a", "b");
     assertThat(selection.share(0)).isEqualTo(0.25);
     assertThat(selection.share(1)).isEqualTo(0.75);
@@ -66,7 +69,7 @@ class SelectorTest {
 
   @Test
   void an_instance_that_two_members_suspect_is_ejected_and_one_that_one_suspects_is_not() {
-    Selection selection =
+    Shares selection =
         select(
             on("a"), on("b"), suspect(Suspicion.SUSPECTED, "c"), suspect(Suspicion.CONFIRMED, "d"));
     assertThat(nodes(selection)).containsExactly("a", "b", "c");
@@ -110,16 +113,16 @@ class SelectorTest {
 
   @Test
   void if_all_drain_those_whose_time_is_not_over_go_on_and_the_selection_ends_with_it() {
-    Selection selection = select(draining("a", NOW + 1_000), draining("b", NOW));
+    Shares selection = select(draining("a", NOW + 1_000), draining("b", NOW));
     assertThat(nodes(selection)).containsExactly("a");
-    assertThat(selection.validUntil()).contains(Instant.ofEpochMilli(NOW + 1_000));
+    assertThat(selection.validUntilEpochMillis()).isEqualTo(NOW + 1_000);
   }
 
   // Weight and warm-up.
 
   @Test
   void shares_are_in_proportion_to_the_weights() {
-    Selection selection = select(weighing(1, "a"), weighing(3, "b"));
+    Shares selection = select(weighing(1, "a"), weighing(3, "b"));
     assertThat(selection.share(0)).isEqualTo(0.25);
     assertThat(selection.share(1)).isEqualTo(0.75);
   }
@@ -127,7 +130,7 @@ class SelectorTest {
   @Test
   void weight_zero_gets_nothing_unless_all_have_it() {
     assertThat(nodes(select(weighing(0, "a"), weighing(3, "b")))).containsExactly("b");
-    Selection all = select(weighing(0, "a"), weighing(0, "b"));
+    Shares all = select(weighing(0, "a"), weighing(0, "b"));
     assertThat(nodes(all)).containsExactly("a", "b");
     assertThat(all.share(0)).isEqualTo(0.5);
   }
@@ -138,7 +141,7 @@ class SelectorTest {
     double last = 0;
     long now = NOW;
     for (int step = 1; step <= Selector.WARM_UP_STEPS; step++) {
-      Selection selection =
+      Shares selection =
           Selector.select(
               List.of(fresh, on("b")), DEFAULT, SelectionContext.at(Instant.ofEpochMilli(now)));
       double weight = selection.share(0) / selection.share(1);
@@ -153,9 +156,9 @@ class SelectorTest {
 
   @Test
   void a_start_that_a_wrong_clock_set_far_ahead_does_not_keep_an_instance_cold() {
-    Selection selection = select(warming("a", NOW + 3_600_000, Duration.ofSeconds(20)), on("b"));
+    Shares selection = select(warming("a", NOW + 3_600_000, Duration.ofSeconds(20)), on("b"));
     assertThat(selection.share(0)).isEqualTo(0.5);
-    Selection near = select(warming("a", NOW + 5_000, Duration.ofSeconds(20)), on("b"));
+    Shares near = select(warming("a", NOW + 5_000, Duration.ofSeconds(20)), on("b"));
     assertThat(near.share(0)).isLessThan(0.05);
   }
 
@@ -165,7 +168,7 @@ class SelectorTest {
   void traffic_stays_in_the_local_zone_while_it_is_healthy() {
     List<ServiceEntry> entries =
         List.of(inZone("far", "a"), inZone("near", "b"), inZone("near", "c"));
-    Selection selection = inZoneNear(entries);
+    Shares selection = inZoneNear(entries);
     assertThat(nodes(selection)).containsExactly("b", "c");
     assertThat(selection.near()).isEqualTo(2);
   }
@@ -174,7 +177,7 @@ class SelectorTest {
   void when_too_little_of_the_own_zone_is_fit_the_rest_spills_over_in_proportion() {
     List<ServiceEntry> entries =
         List.of(inZone("far", "a"), inZone("near", "b"), criticalNear("c"), criticalNear("d"));
-    Selection selection = inZoneNear(entries);
+    Shares selection = inZoneNear(entries);
     assertThat(nodes(selection)).containsExactly("b", "a");
     assertThat(selection.near()).isEqualTo(1);
     assertThat(selection.share(0)).isEqualTo(1 / 3.0 / 0.7, offset(1e-9));
@@ -182,7 +185,7 @@ class SelectorTest {
 
   @Test
   void when_nothing_of_the_own_zone_is_fit_everything_goes_elsewhere() {
-    Selection selection = inZoneNear(List.of(inZone("far", "a"), criticalNear("b")));
+    Shares selection = inZoneNear(List.of(inZone("far", "a"), criticalNear("b")));
     assertThat(nodes(selection)).containsExactly("a");
     assertThat(selection.near()).isZero();
   }
@@ -215,7 +218,7 @@ class SelectorTest {
     List<ServiceEntry> entries = List.of(on("a"), on("b"), on("c"), on("unknown"));
     SelectionPolicy policy =
         SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build();
-    Selection selection = Selector.select(entries, policy, context);
+    Shares selection = Selector.select(entries, policy, context);
     assertThat(nodes(selection)).containsExactly("b", "c");
     assertThat(selection.validUntilEpochMillis()).isBetween(NOW + 1, NOW + 60_000);
     assertThat(nodes(entries.stream().sorted(roundTrips.nearestFirst()).toList()))
@@ -275,7 +278,7 @@ class SelectorTest {
 
   @Test
   void shuffled_puts_heavier_ones_first_more_often_and_never_one_twice() {
-    Selection selection = select(weighing(1, "a"), weighing(3, "b"), weighing(1, "c"));
+    Shares selection = select(weighing(1, "a"), weighing(3, "b"), weighing(1, "c"));
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     int first = 0;
@@ -302,12 +305,12 @@ class SelectorTest {
             () -> SelectionPolicy.builder().roundTripTolerance(Duration.ofMillis(-1)).build());
   }
 
-  private static Selection select(ServiceEntry... entries) {
+  private static Shares select(ServiceEntry... entries) {
     return Selector.select(
         List.of(entries), DEFAULT, SelectionContext.at(Instant.ofEpochMilli(NOW)));
   }
 
-  private static Selection inZoneNear(List<ServiceEntry> entries) {
+  private static Shares inZoneNear(List<ServiceEntry> entries) {
     return Selector.select(
         entries, SelectionPolicy.builder().locality(Locality.SAME_ZONE).build(), callerNear());
   }

@@ -1,4 +1,4 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
-package io.paceline.catalog.selection;
+package io.paceline.catalog;
 
-import io.paceline.catalog.ServiceEntry;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
