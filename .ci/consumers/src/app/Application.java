@@ -107,7 +107,7 @@ public final class Application {
   }
 
   private static void expect(int port, ServiceEntry found, String result) {
-    expect(port, found.instance().port(), result);
+    expect(port, found.port(), result);
   }
 
   private static void expect(int port, int found, String result) {

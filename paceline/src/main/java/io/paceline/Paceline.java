@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * try (Paceline paceline = Paceline.builder().join("seeds.example.net").keyFile(key).start()) {
  *   paceline.register("orders", 8080);
- *   URI billing = paceline.service("billing").await(Duration.ofSeconds(10)).uri("http");
+ *   String bill = paceline.service("billing").call(billing -> fetch(billing.uri("http")));
  * }
  * }</pre>
  *
@@ -89,6 +88,7 @@ public final class Paceline implements AutoCloseable {
   private final Optional<ConsulIntegration> consul;
   private final ServiceCatalog catalog;
   private final ServiceRegistry registry;
+  private final OpenRegistrations registrations;
   private final Optional<DnsServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
   private final Optional<Thread> shutdownHook;
@@ -120,6 +120,7 @@ public final class Paceline implements AutoCloseable {
               .<ServiceRegistry>map(
                   side -> new AcknowledgingRegistry(cluster.registry(), side::acknowledged))
               .orElse(cluster.registry());
+      registrations = new OpenRegistrations(registry, catalog::caughtUp);
       dns =
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -214,14 +215,15 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Registers an instance at this process's address, with the service's name as its id. It blocks
-   * and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
+   * Registers an instance at this process's address. Its ID is the service's name. Each further
+   * port of the service is another instance, with the ID {@code NAME-2}, {@code NAME-3} and so on.
+   * It blocks and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
    *
    * @param port 1 to 65535
    */
-  public void register(String service, int port) {
+  public ServiceRegistration register(String service, int port) {
     Arguments.require(port != 0, "port", port, "be the one that the server has bound");
-    register(ServiceInstance.builder(service).port(port).build());
+    return registrations.register(service, port);
   }
 
   /**
@@ -230,32 +232,27 @@ public final class Paceline implements AutoCloseable {
    * without blocking, and the other changes.
    *
    * @param checks run in this process
+   * @return drains and removes the instance; ignore it if the instance runs until {@link #close}
    * @throws IllegalArgumentException if the instance breaks a limit of gossip or a rule of Consul
    * @throws UncheckedIOException if the data directory could not be written
    * @throws IllegalStateException if this is closed
    */
-  public void register(ServiceInstance instance, HealthCheck... checks) {
-    try {
-      registry().register(instance, List.of(checks)).thenCompose(done -> catalog.caughtUp()).join();
-    } catch (CompletionException e) {
-      Throwable cause = Futures.unwrap(e);
-      if (cause instanceof IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
-      throw cause instanceof RuntimeException failure ? failure : e;
-    }
+  public ServiceRegistration register(ServiceInstance instance, HealthCheck... checks) {
+    return registrations.register(instance, List.of(checks));
   }
 
   /**
-   * The load balancer for a service: {@link ServiceChooser#await} waits for an instance, and {@link
-   * ServiceChooser#choose} does not. All callers share one chooser for each name, which is kept
+   * The load balancer for a service: {@link ServiceChooser#call} calls an instance, and {@link
+   * ServiceChooser#await} waits for one. All callers share one chooser for each name, which is kept
    * until this is closed. So do not pass names that a remote party chooses.
    */
   public ServiceChooser service(String name) {
     return choosers.computeIfAbsent(name, service -> chooser(service).build());
   }
 
-  /** A builder for a chooser like that of {@link #service}, to add a filter or a strategy. */
+  /**
+   * A builder for a chooser like that of {@link #service}, to add a zone, a filter or a strategy.
+   */
   public ServiceChooser.Builder chooser(String service) {
     return ServiceChooser.builder(catalog, service)
         .caller(name())

@@ -44,9 +44,14 @@ public abstract class ServiceEntry {
     return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }
 
-  /** Where to reach it: the instance's own address, else its node's. */
+  /** Returns the address to connect to: the instance's own address, or else that of its node. */
   public String address() {
     return instance().address().orElse(node().address());
+  }
+
+  /** Returns the port to connect to, at {@link #address}. */
+  public int port() {
+    return instance().port();
   }
 
   /**
@@ -54,7 +59,7 @@ public abstract class ServiceEntry {
    * it, and the result is unresolved if that fails.
    */
   public InetSocketAddress socketAddress() {
-    return new InetSocketAddress(address(), instance().port());
+    return new InetSocketAddress(address(), port());
   }
 
   /**
@@ -64,6 +69,6 @@ public abstract class ServiceEntry {
    * @throws IllegalArgumentException if the scheme or the address cannot be part of a URI
    */
   public URI uri(String scheme) {
-    return URI.create(scheme + "://" + HostAndPort.of(address(), instance().port()) + "/");
+    return URI.create(scheme + "://" + HostAndPort.of(address(), port()) + "/");
   }
 }

@@ -50,7 +50,10 @@ public abstract class ServiceInstance {
   /** Its node, if that runs no member: for instance a managed database. */
   public abstract Optional<NodeEntry> externalNode();
 
-  /** Its own IP address or host name. {@link ServiceEntry#address} falls back to the node's. */
+  /**
+   * Returns the IP address or host name that was registered; absent if the instance is at its
+   * node's address. To connect, use {@link ServiceEntry#address} and {@link ServiceEntry#port}.
+   */
   public abstract Optional<String> address();
 
   /** The port; 0 is legal in SRV records. */

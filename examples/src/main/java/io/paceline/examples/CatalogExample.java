@@ -15,6 +15,11 @@ import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipCatalog;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Flow;
@@ -83,7 +88,7 @@ public final class CatalogExample {
     if (passing.isUnknown()) {
       System.out.println("not known yet: " + passing.freshness().reason());
     }
-    passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.instance().port()));
+    passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.port()));
 
     var watch = catalog.watch("billing", event -> System.out.println(event));
     Flow.Publisher<CatalogEvent> publisher = catalog.publisher("billing");
@@ -92,16 +97,34 @@ public final class CatalogExample {
     System.out.println(publisher);
   }
 
-  private static void choose(GossipNode node) {
+  private static void choose(GossipNode node) throws InterruptedException {
     // region choose
     ServiceChooser billing = node.catalog().chooser("billing").zone("eu-1a").build();
-
-    billing.choose().ifPresent(CatalogExample::call);
     // endregion
+    billing.choose().ifPresent(CatalogExample::report);
+    try {
+      call(billing, HttpClient.newHttpClient(), Duration.ofSeconds(10));
+    } catch (IOException e) {
+      System.out.println("the call failed: " + e.getMessage());
+    }
   }
 
-  private static void call(Chosen chosen) {
+  private static void call(ServiceChooser billing, HttpClient http, Duration timeout)
+      throws IOException, InterruptedException {
     // region call
+    HttpResponse<String> response =
+        billing.call(
+            instance -> {
+              HttpRequest.Builder request = HttpRequest.newBuilder(instance.uri("http"));
+              return http.send(request.timeout(timeout).build(), BodyHandlers.ofString());
+            },
+            result -> CallOutcome.ofHttpStatus(result.statusCode()));
+    // endregion
+    System.out.println(response.body());
+  }
+
+  private static void report(Chosen chosen) {
+    // region report
     try (CallAttempt attempt = chosen.begin()) {
       System.out.println("calling " + attempt.entry().address());
       attempt.end(CallOutcome.SUCCESS);

@@ -39,7 +39,7 @@ final class AddressGroups {
 
   /** A host name may resolve to several addresses, which all belong to one server. */
   private static List<SocketAddress> addresses(ServiceEntry entry) {
-    int port = entry.instance().port();
+    int port = entry.port();
     try {
       return Arrays.stream(InetAddress.getAllByName(entry.address()))
           .<SocketAddress>map(address -> new InetSocketAddress(address, port))

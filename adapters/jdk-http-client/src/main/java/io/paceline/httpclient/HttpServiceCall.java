@@ -184,7 +184,7 @@ final class HttpServiceCall<T> {
   }
 
   private static HostAndPort addressOf(ServiceEntry instance) {
-    return HostAndPort.of(instance.address(), instance.instance().port());
+    return HostAndPort.of(instance.address(), instance.port());
   }
 
   private Optional<Duration> timeLeft() {

@@ -138,11 +138,11 @@ public final class DiscoveryInterceptor {
 
   private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {
     ServiceEntry instance = delivery.attempt.entry();
-    if (instance.instance().port() == 0) {
+    if (instance.port() == 0) {
       throw new ConnectException("instance " + instance.instance().id() + " has no port");
     }
     Request original = chain.request();
-    HttpUrl url = original.url().newBuilder().port(instance.instance().port()).build();
+    HttpUrl url = original.url().newBuilder().port(instance.port()).build();
     Request request = original.newBuilder().url(url).tag(Delivery.class, delivery).build();
     Interceptor.Chain toInstance =
         chain

@@ -3,11 +3,6 @@ package io.paceline.spring;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
-import java.net.http.HttpConnectTimeoutException;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Reports the attempts of an HTTP call, whichever client library sends it. */
@@ -57,24 +52,12 @@ final class HttpAttempts {
   static CallOutcome outcome(Throwable failure) {
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-      if (isConnectFailure(cause)) {
+      if (cause instanceof IOException e
+          && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE) {
         return CallOutcome.CONNECT_FAILURE;
       }
       cause = cause.getCause();
     }
     return CallOutcome.NO_RESPONSE;
-  }
-
-  private static boolean isConnectFailure(Throwable failure) {
-    return failure instanceof ConnectException
-        || failure instanceof NoRouteToHostException
-        || failure instanceof UnknownHostException
-        || failure instanceof HttpConnectTimeoutException
-        || (failure instanceof SocketTimeoutException timeout && isOfConnect(timeout));
-  }
-
-  /** A socket's two timeouts differ only in the message: "Connect timed out", "Read timed out". */
-  private static boolean isOfConnect(SocketTimeoutException timeout) {
-    return String.valueOf(timeout.getMessage()).startsWith("Connect ");
   }
 }

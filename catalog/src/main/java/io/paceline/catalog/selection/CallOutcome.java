@@ -1,5 +1,11 @@
 package io.paceline.catalog.selection;
 
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+
 /** How a {@link CallAttempt} ended, as far as that says something about the instance. */
 public enum CallOutcome {
   /** The instance responded. A rejection of the request, such as HTTP's 404, is a response too. */
@@ -26,5 +32,30 @@ public enum CallOutcome {
   /** The outcome of an HTTP response with this status code. */
   public static CallOutcome ofHttpStatus(int status) {
     return status >= 500 ? SERVER_ERROR : SUCCESS;
+  }
+
+  /**
+   * Returns the outcome of a call that failed with this exception. It is {@link #CONNECT_FAILURE}
+   * if the exception says that no connection was made: a {@link ConnectException}, a {@link
+   * NoRouteToHostException}, an {@link UnknownHostException}, or the connect timeout of a socket or
+   * of the JDK's HTTP client. Otherwise the request may have been sent, and it is {@link
+   * #NO_RESPONSE}. The exception's causes are ignored.
+   */
+  public static CallOutcome ofFailure(IOException failure) {
+    boolean isUnsent =
+        failure instanceof ConnectException
+            || failure instanceof NoRouteToHostException
+            || failure instanceof UnknownHostException
+            || isConnectTimeout(failure);
+    return isUnsent ? CONNECT_FAILURE : NO_RESPONSE;
+  }
+
+  private static boolean isConnectTimeout(IOException failure) {
+    // A socket's two timeouts differ only in the message: "Connect timed out", "Read timed out".
+    if (failure instanceof SocketTimeoutException) {
+      return String.valueOf(failure.getMessage()).startsWith("Connect ");
+    }
+    // By name, so that this module does not require java.net.http.
+    return failure.getClass().getName().equals("java.net.http.HttpConnectTimeoutException");
   }
 }

@@ -22,6 +22,7 @@ import io.paceline.catalog.eligibility.Shares;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.validation.Arguments;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,10 +32,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -46,6 +49,13 @@ import org.slf4j.LoggerFactory;
  * Chooses instances of one service (client-side load balancing). It reads the catalog on each
  * choice, so it needs no subscription and no closing. While the service's view is unchanged, a
  * choice costs a few reads and allocates nothing. Safe for use by many threads.
+ *
+ * <pre>{@code
+ * String greeting = chooser.call(instance -> fetch(instance.uri("http")));
+ * }</pre>
+ *
+ * <p>{@link #call} chooses an instance, reports the outcome and retries. An asynchronous client
+ * takes these steps itself, beginning with {@link #choose()}.
  *
  * <p>Reuse one chooser per service: it holds the outstanding calls, the ejections and the retry
  * budget.
@@ -65,6 +75,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServiceChooser {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
+
+  /**
+   * Sends one request to an instance, and waits for the response.
+   *
+   * @param <T> the type of the response
+   */
+  @FunctionalInterface
+  public interface Call<T extends @Nullable Object> {
+    /**
+     * Sends the request. If the exception {@linkplain CallOutcome#ofFailure says that no connection
+     * was made}, the request is sent to another instance. So make no second connection here, and do
+     * not follow redirects: their failure would repeat a request that has arrived.
+     */
+    T send(ServiceEntry instance) throws IOException, InterruptedException;
+  }
 
   /**
    * The state derived from one view; replaced as a whole.
@@ -168,6 +193,63 @@ public final class ServiceChooser {
   }
 
   /**
+   * Makes a call to a chosen instance on this thread, and returns its response. If the call fails
+   * with an {@link IOException}, the instance is ejected. If it could not connect, it is
+   * {@linkplain CallAttempt#retry() retried} at another instance. A request that may have arrived
+   * is never sent again. An interrupt or an unchecked exception ejects nothing.
+   *
+   * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
+   * to a second. It sets no other time limit, so give the call a timeout.
+   *
+   * @throws NoInstanceException if no instance is eligible
+   * @throws IOException the failure of the last attempt
+   * @throws IllegalStateException if the catalog is closed
+   */
+  public <T extends @Nullable Object> T call(Call<T> call)
+      throws IOException, InterruptedException {
+    return call(call, response -> CallOutcome.SUCCESS);
+  }
+
+  /**
+   * Like {@link #call(Call)}, for a protocol in which a response can be a server error.
+   *
+   * @param outcome judges a response, for example by {@link CallOutcome#ofHttpStatus}. The response
+   *     is returned whatever its outcome
+   */
+  public <T extends @Nullable Object> T call(Call<T> call, Function<? super T, CallOutcome> outcome)
+      throws IOException, InterruptedException {
+    requireNonNull(call, "call");
+    requireNonNull(outcome, "outcome");
+    if (selection().isEmpty()) {
+      awaitLoad();
+    }
+    CallAttempt next = choose().orElseThrow(this::noInstance).begin();
+    while (true) {
+      try (CallAttempt attempt = next) {
+        try {
+          T response = call.send(attempt.entry());
+          attempt.end(outcome.apply(response));
+          return response;
+        } catch (IOException e) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
+          attempt.end(CallOutcome.ofFailure(e));
+          next = attempt.retry().orElseThrow(() -> e);
+        }
+      }
+    }
+  }
+
+  private void awaitLoad() throws IOException, InterruptedException {
+    try {
+      catalog.load(service).get();
+    } catch (ExecutionException e) {
+      throw new IOException("could not load " + service, e.getCause());
+    }
+  }
+
+  /**
    * An instance for the next request; absent if none is eligible or known: see {@link
    * Selection#isUnknown}.
    */
@@ -212,7 +294,8 @@ public final class ServiceChooser {
   }
 
   /**
-   * Like {@link #choose()}, but blocks until an instance is eligible.
+   * Like {@link #choose()}, but blocks until an instance is eligible. Use it to wait for a service
+   * at the start. A call to the result is not reported, so make calls with {@link #call}.
    *
    * @throws TimeoutException if none is eligible in time; the message tells whether the service has
    *     none, or why the catalog does not know

@@ -8,6 +8,7 @@ import static io.paceline.catalog.selection.CallOutcome.SERVER_ERROR;
 import static io.paceline.catalog.selection.CallOutcome.SUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
@@ -19,6 +20,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.eligibility.Instances;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -33,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ServiceChooserTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
@@ -350,6 +357,95 @@ class ServiceChooserTest {
       pass(Duration.ofMillis(10));
     }
     assertThat(retries).isBetween(3_000, 3_100);
+  }
+
+  static List<IOException> failuresToConnect() {
+    return List.of(
+        new ConnectException(),
+        new NoRouteToHostException(),
+        new UnknownHostException(),
+        new SocketTimeoutException("Connect timed out"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failuresToConnect")
+  void a_call_that_cannot_connect_ejects_the_instance_and_goes_to_another(IOException failure)
+      throws Exception {
+    ServiceChooser chooser = chooserOf("a", "b");
+    List<ServiceEntry> tried = new ArrayList<>();
+    ServiceEntry responder =
+        chooser.call(
+            instance -> {
+              tried.add(instance);
+              if (tried.size() == 1) {
+                throw failure;
+              }
+              return instance;
+            });
+    assertThat(tried).hasSize(2).doesNotHaveDuplicates().endsWith(responder);
+    assertThat(chooser.selection().entries()).containsExactly(responder);
+  }
+
+  static List<IOException> failuresAfterSending() {
+    return List.of(
+        new SocketTimeoutException("Read timed out"),
+        new IOException("the redirect failed", new ConnectException()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failuresAfterSending")
+  void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_repeated(IOException failure) {
+    ServiceChooser chooser = chooserOf("a", "b");
+    assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(chooser::isEjected);
+  }
+
+  @Test
+  void a_call_fails_with_its_last_failure_when_no_instance_accepts() {
+    assertThat(nodes(attemptsOf(chooserOf("a", "b"), new ConnectException())))
+        .containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void an_interrupted_call_ejects_nothing_and_is_not_repeated() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    Thread.currentThread().interrupt();
+    try {
+      assertThat(attemptsOf(chooser, new ConnectException()))
+          .hasSize(1)
+          .noneMatch(chooser::isEjected);
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+  }
+
+  /** Makes a call that always fails, and returns the instances that it tried. */
+  private static List<ServiceEntry> attemptsOf(ServiceChooser chooser, IOException failure) {
+    List<ServiceEntry> tried = new ArrayList<>();
+    ServiceChooser.Call<String> failing =
+        instance -> {
+          tried.add(instance);
+          throw failure;
+        };
+    assertThatThrownBy(() -> chooser.call(failing)).isSameAs(failure);
+    return tried;
+  }
+
+  @Test
+  void a_call_returns_a_server_error_and_counts_it() throws Exception {
+    ServiceChooser chooser = chooserOf("a");
+    for (int i = 0; i < 5; i++) {
+      assertThat(chooser.isEjected(on("a"))).isFalse();
+      int status = chooser.call(instance -> 503, CallOutcome::ofHttpStatus);
+      assertThat(status).isEqualTo(503);
+    }
+    assertThat(chooser.isEjected(on("a"))).isTrue();
+  }
+
+  @Test
+  void a_call_without_an_instance_says_why() {
+    assertThatThrownBy(() -> chooserOf().call(instance -> "unreachable"))
+        .isInstanceOf(NoInstanceException.class)
+        .hasMessageContaining("no service web");
   }
 
   @Test

@@ -1,0 +1,132 @@
+package io.paceline;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.Futures;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The registrations that {@link Paceline#register} has returned and that have not ended. It knows
+ * which of them owns an ID, so that closing a replaced one does not remove its successor. Safe for
+ * use by many threads.
+ */
+final class OpenRegistrations {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenRegistrations.class);
+
+  /** The usual grace period of a server that is told to stop. */
+  private static final Duration DRAIN_TIME = Duration.ofSeconds(30);
+
+  private final ServiceRegistry registry;
+  private final Supplier<CompletableFuture<Void>> shown;
+
+  // Guarded by this. Changes are submitted under the lock, and the registry keeps their order.
+  private final Map<String, ServiceRegistration> byId = new HashMap<>();
+
+  /**
+   * @param shown completes when the member's catalog shows what the registry has published
+   */
+  OpenRegistrations(ServiceRegistry registry, Supplier<CompletableFuture<Void>> shown) {
+    this.registry = registry;
+    this.shown = shown;
+  }
+
+  synchronized ServiceRegistration register(String service, int port) {
+    ServiceInstance.Builder instance = ServiceInstance.builder(service).port(port);
+    for (ServiceRegistration open : byId.values()) {
+      if (open.instance().equals(instance.id(open.id()).build())) {
+        return register(open.instance(), List.of());
+      }
+    }
+    return register(instance.id(freeId(service)).build(), List.of());
+  }
+
+  synchronized ServiceRegistration register(ServiceInstance instance, List<HealthCheck> checks) {
+    await(registry.register(instance, checks).thenCompose(published -> shown.get()));
+    ServiceRegistration registration = new ServiceRegistration(this, instance);
+    ServiceRegistration replaced = byId.put(instance.id(), registration);
+    boolean hasDefaultId = instance.id().equals(instance.service());
+    if (replaced != null && hasDefaultId && replaced.instance().port() != instance.port()) {
+      LOG.warn(
+          "the instance of {} at port {} replaced the one at port {}; to keep both, give each an"
+              + " ID",
+          instance.service(),
+          instance.port(),
+          replaced.instance().port());
+    }
+    return registration;
+  }
+
+  /**
+   * The IDs are numbered, not derived from the port. So after a restart on other ports, the new
+   * instances replace those that the data directory has restored.
+   */
+  private String freeId(String service) {
+    String id = service;
+    for (int number = 2; byId.containsKey(id) || belongsToAnother(id, service); number++) {
+      id = service + "-" + number;
+    }
+    return id;
+  }
+
+  private boolean belongsToAnother(String id, String service) {
+    return registry.service(id).filter(it -> !it.instance().service().equals(service)).isPresent();
+  }
+
+  Acknowledgements drain(ServiceRegistration registration) {
+    try {
+      CompletableFuture<Acknowledgements> drained;
+      synchronized (this) {
+        if (!isOpen(registration)) {
+          return Acknowledgements.NONE;
+        }
+        drained = registry.drain(registration.id(), DRAIN_TIME);
+      }
+      return await(drained); // without the lock, so that several instances drain at once
+    } catch (IllegalArgumentException | IllegalStateException gone) {
+      return Acknowledgements.NONE; // it was deregistered by its ID, or the member is closed
+    }
+  }
+
+  void close(ServiceRegistration registration) {
+    drain(registration);
+    synchronized (this) {
+      if (!isOpen(registration)) {
+        return;
+      }
+      try {
+        await(registry.deregister(registration.id()).thenCompose(removed -> shown.get()));
+      } catch (IllegalStateException closed) {
+        // The instance has ended with its member.
+      }
+      byId.remove(registration.id());
+    }
+  }
+
+  private boolean isOpen(ServiceRegistration registration) {
+    return registration.equals(byId.get(registration.id()));
+  }
+
+  private static <T> T await(CompletableFuture<T> change) {
+    try {
+      return change.join();
+    } catch (CompletionException e) {
+      Throwable cause = Futures.unwrap(e);
+      if (cause instanceof IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+      throw cause instanceof RuntimeException failure ? failure : e;
+    }
+  }
+}

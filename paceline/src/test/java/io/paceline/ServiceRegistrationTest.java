@@ -1,0 +1,136 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ServiceRegistrationTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @AutoClose("abort")
+  private final Paceline paceline = member().start();
+
+  ServiceRegistrationTest() throws IOException {}
+
+  @Test
+  void each_port_of_a_service_is_an_instance() {
+    assertThat(paceline.register("web", 9010).id()).isEqualTo("web");
+    assertThat(paceline.register("web", 9011).id()).isEqualTo("web-2");
+    assertThat(paceline.register("web", 9011).id()).isEqualTo("web-2");
+    assertThat(ports(paceline)).containsExactly(9010, 9011);
+  }
+
+  @Test
+  void a_further_port_does_not_take_the_id_of_another_service() {
+    paceline.registry().register(ServiceInstance.builder("web-2").port(1).build()).join();
+    paceline.register("web", 9010);
+    assertThat(paceline.register("web", 9011).id()).isEqualTo("web-3");
+  }
+
+  @Test
+  void after_a_restart_on_other_ports_no_stored_instance_remains(@TempDir Path directory)
+      throws IOException {
+    for (int port : List.of(9010, 9020)) {
+      try (Paceline run = member().dataDirectory(directory).start()) {
+        run.register("web", port);
+        run.register("web", port + 1);
+        assertThat(ports(run)).containsExactly(port, port + 1);
+      }
+    }
+  }
+
+  @Test
+  void a_drained_instance_stays_registered_until_it_is_closed() {
+    paceline.register("web", 9010);
+    ServiceRegistration second = paceline.register("web", 9011);
+
+    second.drain();
+    assertThat(paceline.service("web").selection().entries())
+        .map(ServiceEntry::port)
+        .containsExactly(9010);
+    assertThat(ports(paceline)).containsExactly(9010, 9011);
+
+    second.close();
+    assertThat(ports(paceline)).containsExactly(9010);
+  }
+
+  @Test
+  void a_peer_has_stopped_choosing_the_instance_when_close_returns() throws Exception {
+    ServiceRegistration first = paceline.register("web", 9010);
+    paceline.register("web", 9011);
+    Paceline peer = member().join("127.0.0.1:" + paceline.node().address().getPort()).start();
+    try {
+      assertThat(peer.catalog().ready()).succeedsWithin(TIMEOUT);
+      assertThat(ports(peer)).containsExactly(9010, 9011);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> paceline.catalog().snapshot().node(peer.name()).isPresent());
+
+      first.close();
+
+      assertThat(peer.service("web").selection().entries())
+          .map(ServiceEntry::port)
+          .containsExactly(9011);
+    } finally {
+      peer.abort();
+    }
+  }
+
+  @Test
+  void a_replaced_registration_does_not_touch_its_successor() {
+    ServiceRegistration replaced = paceline.register("web", 9010);
+    paceline.register(ServiceInstance.builder("web").port(9011).build());
+
+    replaced.close();
+
+    assertThat(paceline.registry().registrations())
+        .singleElement()
+        .matches(instance -> instance.port() == 9011 && instance.drainingUntil().isEmpty());
+  }
+
+  @Test
+  void a_rejected_instance_does_not_end_the_registration_with_its_id() {
+    ServiceRegistration kept = paceline.register("web", 9010);
+    ServiceInstance.Builder huge = ServiceInstance.builder("web").port(9011);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> paceline.register(huge.meta(Map.of("k", "v".repeat(100_000))).build()));
+
+    kept.close();
+
+    assertThat(ports(paceline)).isEmpty();
+  }
+
+  @Test
+  void a_registration_whose_instance_is_gone_closes_without_an_error() {
+    ServiceRegistration deregistered = paceline.register("web", 9010);
+    ServiceRegistration ofClosedMember = paceline.register("web", 9011);
+
+    paceline.registry().deregister(deregistered.id()).join();
+    assertThat(deregistered.drain()).isEqualTo(Acknowledgements.NONE);
+    deregistered.close();
+
+    paceline.close();
+    assertThat(ofClosedMember.drain()).isEqualTo(Acknowledgements.NONE);
+    ofClosedMember.close();
+  }
+
+  private static Paceline.Builder member() {
+    return Paceline.builder().bind("127.0.0.1:0");
+  }
+
+  private static List<Integer> ports(Paceline member) {
+    return member.catalog().lookup("web").entries().stream().map(ServiceEntry::port).toList();
+  }
+}
