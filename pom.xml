@@ -655,7 +655,7 @@
               <includes>
                 io/paceline/*,
                 io/paceline/catalog/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
-                io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/host/*,io/paceline/gossip/wan/*,
+                io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
@@ -724,7 +724,6 @@
                   <include>io.paceline.catalog.selection</include>
                   <include>io.paceline.gossip</include>
                   <include>io.paceline.gossip.cluster</include>
-                  <include>io.paceline.gossip.host</include>
                   <include>io.paceline.gossip.wan</include>
                   <include>io.paceline.dns</include>
                   <include>io.paceline.dns.config</include>

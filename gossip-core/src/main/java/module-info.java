@@ -23,13 +23,17 @@ module io.paceline.gossip {
 
   exports io.paceline.gossip;
   exports io.paceline.gossip.cluster;
-  exports io.paceline.gossip.host;
   exports io.paceline.gossip.wan;
 
   // Not API.
   exports io.paceline.gossip.engine to
       io.paceline.simulator,
       io.paceline.testkit;
+  exports io.paceline.gossip.host to
+      io.paceline,
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.spring;
   exports io.paceline.gossip.message to
       io.paceline.http,
       io.paceline.sidecar,

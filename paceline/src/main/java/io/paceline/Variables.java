@@ -98,7 +98,7 @@ final class Variables {
   }
 
   private void allow(String text) {
-    List<Cidr> blocks = list(text).stream().map(Cidr::parse).toList();
+    List<String> blocks = list(text).stream().map(Cidr::parse).map(Cidr::toString).toList();
     settings.gossip.add(gossip -> gossip.allow(blocks));
   }
 

@@ -60,7 +60,7 @@ public abstract class ServiceInstance {
   public abstract int port();
 
   /** Further addresses by tag, for instance {@code wan}. */
-  public abstract Map<String, TaggedAddress> taggedAddresses();
+  public abstract Map<String, HostAndPort> taggedAddresses();
 
   /** TCP or UDP. */
   public abstract Transport transport();
@@ -147,7 +147,7 @@ public abstract class ServiceInstance {
     }
 
     /** Further addresses by tag; none by default. */
-    public Builder taggedAddresses(Map<String, TaggedAddress> value) {
+    public Builder taggedAddresses(Map<String, HostAndPort> value) {
       return setTaggedAddresses(OrderedMap.copyOf(value));
     }
 
@@ -268,7 +268,7 @@ public abstract class ServiceInstance {
 
     abstract Builder setPort(int value);
 
-    abstract Builder setTaggedAddresses(Map<String, TaggedAddress> value);
+    abstract Builder setTaggedAddresses(Map<String, HostAndPort> value);
 
     abstract Builder setTransport(Transport value);
 

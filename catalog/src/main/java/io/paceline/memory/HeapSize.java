@@ -44,7 +44,7 @@ public final class HeapSize {
       bytes += ATTRIBUTE + of(attribute.key()) + attribute.value().map(HeapSize::of).orElse(0L);
     }
     for (var tagged : instance.taggedAddresses().entrySet()) {
-      bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().address());
+      bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().host());
     }
     return bytes;
   }

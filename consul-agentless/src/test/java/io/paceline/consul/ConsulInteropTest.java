@@ -8,10 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.Weights;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -134,7 +134,7 @@ class ConsulInteropTest {
             .tags("v2", "blue")
             .meta(Map.of("version", "2"))
             .weights(Weights.of(10, 3))
-            .taggedAddresses(Map.of("wan", TaggedAddress.of("198.18.0.1", 80)))
+            .taggedAddresses(Map.of("wan", HostAndPort.of("198.18.0.1", 80)))
             .enableTagOverride(true)
             .attributes(Map.of("path", "/x"))
             .zone("z1")

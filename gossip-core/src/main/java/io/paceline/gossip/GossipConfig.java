@@ -14,7 +14,6 @@ import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.host.Cidr;
-import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.ConsulLanPool;
 import io.paceline.gossip.node.GossipSecurity;
@@ -139,8 +138,8 @@ public abstract class GossipConfig {
   /** Whether unencrypted gossip is allowed on a non-loopback address. */
   public abstract boolean allowUnencrypted();
 
-  /** The allowed addresses of peers; empty allows all. */
-  public abstract List<Cidr> allow();
+  /** The CIDR blocks that peers must be in; empty allows all. */
+  public abstract List<String> allow();
 
   /** The label that separates this cluster from others on the network. */
   public abstract Optional<String> label();
@@ -184,7 +183,7 @@ public abstract class GossipConfig {
   }
 
   final JoinPolicy joinPolicy() {
-    return new JoinPolicy(allow(), accept(), merge());
+    return new JoinPolicy(allow().stream().map(Cidr::parse).toList(), accept(), merge());
   }
 
   final SerfConfig serf() {
@@ -456,9 +455,9 @@ public abstract class GossipConfig {
     }
 
     /**
-     * The interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, from which {@link
-     * LocalAddress#find} selected {@code bind} (or {@code advertise}, if bound to a wildcard). The
-     * node follows changes of this host's address there. Default: none.
+     * The interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, from which {@code
+     * bind} was selected (or {@code advertise}, if bound to a wildcard). The node follows changes
+     * of this host's address there. Default: none.
      */
     public abstract Builder network(String value);
 
@@ -513,8 +512,11 @@ public abstract class GossipConfig {
      */
     public abstract Builder encryption(Encryption value);
 
-    /** Accepts packets, streams and members only from these CIDR blocks. */
-    public abstract Builder allow(List<Cidr> value);
+    /**
+     * Accepts packets, streams and members only from these CIDR blocks, such as {@code 10.0.0.0/8}.
+     * Default: from all addresses.
+     */
+    public abstract Builder allow(List<String> value);
 
     /**
      * A hook that decides whether to admit a peer that is new, rejoins or changes its tags
@@ -596,7 +598,7 @@ public abstract class GossipConfig {
       seedProviders(List.copyOf(seedProviders()));
       tags(OrderedMap.copyOf(tags()));
       keys(List.copyOf(keys()));
-      allow(List.copyOf(allow()));
+      allow(allow().stream().map(block -> Cidr.parse(block).toString()).toList());
       GossipConfig config = autoBuild();
       config.check();
       return config;
@@ -612,7 +614,7 @@ public abstract class GossipConfig {
 
     abstract List<Bytes> keys();
 
-    abstract List<Cidr> allow();
+    abstract List<String> allow();
 
     abstract GossipConfig autoBuild();
   }

@@ -13,7 +13,7 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.cluster.NetworkCoordinate;
-import io.paceline.gossip.cluster.QueryHandler;
+import io.paceline.gossip.cluster.Query;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
@@ -352,16 +352,17 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Handles the queries with this name that target this node, until the subscription is closed.
    * Queries without a handler are still acknowledged. While 256 handler calls are pending, further
-   * queries are dropped. The handler runs on a shared daemon thread, one query at a time.
+   * queries are dropped. The handler runs on a shared daemon thread, one query at a time. It may
+   * respond later, on another thread, or not at all. Its exceptions are logged.
    *
    * @throws IllegalArgumentException if the name is reserved or already has a handler
    */
-  public Subscription handleQuery(String name, QueryHandler handler) {
+  public Subscription handleQuery(String name, Consumer<? super Query> handler) {
     return queries.handle(name, handler);
   }
 
-  /** Like {@link #handleQuery(String, QueryHandler)}, but on an executor, possibly in parallel. */
-  public Subscription handleQuery(String name, QueryHandler handler, Executor executor) {
+  /** Like {@link #handleQuery(String, Consumer)}, but on an executor, possibly in parallel. */
+  public Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor) {
     return queries.handle(name, handler, executor);
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.host.Cidr;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -92,8 +91,7 @@ final class ClusterSecurityTest {
   @Test
   @Interop
   void a_join_from_an_address_that_is_not_allowed_is_rejected() throws Exception {
-    GossipNode strict =
-        start("strict", "127.0.0.2", c -> c.allow(List.of(Cidr.parse("127.0.0.2/31"))));
+    GossipNode strict = start("strict", "127.0.0.2", c -> c.allow(List.of("127.0.0.2/31")));
     GossipNode outside = start("outside", "127.0.0.2", c -> c);
 
     assertCannotJoin(outside, strict);
@@ -106,8 +104,7 @@ final class ClusterSecurityTest {
   @Interop
   @Promise("G6")
   void a_gossiped_member_at_a_disallowed_address_is_ignored() throws Exception {
-    GossipNode strict =
-        start("strict", "127.0.0.1", c -> c.allow(List.of(Cidr.parse("127.0.0.0/30"))));
+    GossipNode strict = start("strict", "127.0.0.1", c -> c.allow(List.of("127.0.0.0/30")));
     GossipNode open = start("open", "127.0.0.2", c -> c);
     GossipNode outside = start("outside", "127.0.0.4", c -> c);
     join(outside, open);
@@ -121,7 +118,7 @@ final class ClusterSecurityTest {
   @Promise("G6")
   void a_node_outside_its_own_allow_list_does_not_start() {
     org.assertj.core.api.Assertions.assertThatThrownBy(
-            () -> start("a", c -> c.allow(List.of(Cidr.parse("10.0.0.0/8")))))
+            () -> start("a", c -> c.allow(List.of("10.0.0.0/8"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("127.0.0.1", "10.0.0.0/8");
   }

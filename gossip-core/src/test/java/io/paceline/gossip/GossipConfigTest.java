@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.Encryption;
-import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Promise;
 import java.util.List;
@@ -36,7 +35,7 @@ final class GossipConfigTest {
             .encryption(Encryption.ACCEPT)
             .accept(member -> true)
             .merge(members -> true)
-            .allow(List.of(Cidr.parse("127.0.0.0/8")))
+            .allow(List.of("127.0.0.0/8"))
             .label("x")
             .build();
     assertThat(changed.toBuilder().build()).isEqualTo(changed);
@@ -70,7 +69,7 @@ final class GossipConfigTest {
 
   @Test
   void a_node_must_be_allowed_by_its_own_list() {
-    GossipConfig.Builder config = GossipConfig.lan("a").allow(List.of(Cidr.parse("10.0.0.0/8")));
+    GossipConfig.Builder config = GossipConfig.lan("a").allow(List.of("10.0.0.0/8"));
 
     assertRefused(config.advertise("192.168.0.1", 7946), "192.168.0.1", "[10.0.0.0/8]");
     assertThat(config.advertise("10.1.2.3", 7946).build().allow()).hasSize(1);

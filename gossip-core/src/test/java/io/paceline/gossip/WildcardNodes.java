@@ -3,7 +3,6 @@ package io.paceline.gossip;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.testing.RealProgram;
@@ -139,7 +138,7 @@ final class WildcardNodes {
   /** None of the allowed addresses is private. */
   private static void refuse() {
     UnaryOperator<GossipConfig.Builder> outsideOnly =
-        config -> config.allow(List.of(Cidr.parse("203.0.113.0/24")));
+        config -> config.allow(List.of("203.0.113.0/24"));
     try (GossipNode node = start("refused", "0.0.0.0", outsideOnly)) {
       System.out.println("started at " + PeerAddress.of(node.localMember().address()));
     } catch (IOException e) {

@@ -287,7 +287,7 @@ public abstract class HealthCheck {
     }
 
     /** Enables TLS for a TCP, gRPC or H2PING check, or configures it for {@code https} URLs. */
-    public Builder tls(CheckTls value) {
+    public Builder tls(Tls value) {
       return source(source().withTls(requireNonNull(value, "tls").settings()));
     }
 
@@ -385,5 +385,34 @@ public abstract class HealthCheck {
     abstract CheckSource source();
 
     abstract HealthCheck autoBuild();
+  }
+
+  /** How a check uses TLS (Consul: {@code TLSSkipVerify}, {@code TLSServerName}). Immutable. */
+  public static final class Tls {
+    /** The JVM must trust the certificate, and it must be issued for the server's name. */
+    public static final Tls VERIFIED = new Tls(Probe.Tls.VERIFIED);
+
+    /** Accepts any certificate, so the check's headers may reach an impostor. */
+    public static final Tls UNVERIFIED = new Tls(new Probe.Tls(false, ""));
+
+    private final Probe.Tls settings;
+
+    private Tls(Probe.Tls settings) {
+      this.settings = settings;
+    }
+
+    /**
+     * A copy that asks for this name (SNI, RFC 6066 section 3) and expects it in the certificate.
+     *
+     * @param value empty, the default, for the host that the check connects to
+     * @throws IllegalArgumentException if it is neither a host name nor an IP address
+     */
+    public Tls serverName(String value) {
+      return new Tls(new Probe.Tls(settings.verifies(), value));
+    }
+
+    Probe.Tls settings() {
+      return settings;
+    }
   }
 }

@@ -66,7 +66,7 @@ class HealthCheckBuilderTest {
 
   @Test
   void the_definition_keeps_what_a_probe_needs() {
-    CheckTls tls = CheckTls.UNVERIFIED.serverName("shop");
+    HealthCheck.Tls tls = HealthCheck.Tls.UNVERIFIED.serverName("shop");
     for (HealthCheck.Builder builder :
         List.of(
             HealthCheck.http("https://a/", Map.of("A", "b"))
@@ -75,7 +75,7 @@ class HealthCheckBuilderTest {
                 .tls(tls),
             HealthCheck.tcp("a", 1).tls(tls),
             HealthCheck.udp("a", 1),
-            HealthCheck.grpc("a", 1, "orders").tls(CheckTls.VERIFIED),
+            HealthCheck.grpc("a", 1, "orders").tls(HealthCheck.Tls.VERIFIED),
             HealthCheck.h2ping("a", 1))) {
       HealthCheck check = builder.build();
       assertThat(HealthCheck.of(check.definition().orElseThrow()).source())

@@ -1,8 +1,8 @@
 package io.paceline.dns.records;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.validation.Names;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -60,8 +60,8 @@ public final class UpdateMeta {
     List<Record> records = new ArrayList<>();
     ADDRESS_TAGS.forEach(
         (type, tag) -> {
-          TaggedAddress tagged = instance.taggedAddresses().get(tag);
-          IpAddress ip = tagged == null ? null : IpAddress.parse(tagged.address());
+          HostAndPort tagged = instance.taggedAddresses().get(tag);
+          IpAddress ip = tagged == null ? null : IpAddress.parse(tagged.host());
           if (ip != null && ip.type() == type) {
             records.add(ip.record(owner, ttl(instance, type)));
           }
@@ -70,13 +70,13 @@ public final class UpdateMeta {
   }
 
   /** The A and AAAA records among these, as tagged addresses; IPv4 first. */
-  public static Map<String, TaggedAddress> taggedAddresses(Collection<Record> records, int port) {
-    Map<String, TaggedAddress> addresses = new TreeMap<>();
+  public static Map<String, HostAndPort> taggedAddresses(Collection<Record> records, int port) {
+    Map<String, HostAndPort> addresses = new TreeMap<>();
     for (Record record : records) {
       String tag = ADDRESS_TAGS.get(record.getType());
       if (tag != null) {
         addresses.put(
-            tag, TaggedAddress.of(NetUtil.bytesToIpAddress(record.rdataToWireCanonical()), port));
+            tag, HostAndPort.of(NetUtil.bytesToIpAddress(record.rdataToWireCanonical()), port));
       }
     }
     return addresses;

@@ -1,7 +1,7 @@
 package io.paceline.dns.update;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.dns.config.UpdateKey;
@@ -45,8 +45,8 @@ record UpdatedHosts(UpdateKey key, RegistryDraft draft) {
           ServiceInstance.builder(UpdateMeta.HOST_SERVICE).port(0).id(id).build(), List.of());
     }
 
-    Map<String, TaggedAddress> tagged = UpdateMeta.taggedAddresses(addresses, 0);
-    String first = tagged.values().iterator().next().address();
+    Map<String, HostAndPort> tagged = UpdateMeta.taggedAddresses(addresses, 0);
+    String first = tagged.values().iterator().next().host();
     Map<String, String> meta = new TreeMap<>(Map.of(UpdateMeta.HOST, UpdateMeta.hostKey(host)));
     UpdateMeta.putTtls(meta, addresses);
     draft.update(

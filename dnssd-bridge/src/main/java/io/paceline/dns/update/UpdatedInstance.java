@@ -1,7 +1,7 @@
 package io.paceline.dns.update;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.records.InstanceName;
@@ -88,7 +88,7 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
       ServiceInstance base, SRVRecord srv, List<Record> records, PublishedZone zone) {
     ServiceInstance.Builder instance = base.toBuilder().attributes(TxtAttributes.NONE);
     List<String> tags = new ArrayList<>();
-    Map<String, TaggedAddress> addresses = UpdateMeta.taggedAddresses(records, srv.getPort());
+    Map<String, HostAndPort> addresses = UpdateMeta.taggedAddresses(records, srv.getPort());
     for (Record record : records) {
       if (record instanceof TXTRecord txt) {
         instance.attributes(TxtRecords.attributes(txt.rdataToWireCanonical()));
@@ -100,7 +100,7 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
     String address =
         addresses.isEmpty()
             ? zone.addressOf(srv.getTarget())
-            : addresses.values().iterator().next().address();
+            : addresses.values().iterator().next().host();
     if (address == null) {
       throw UpdateException.refused("the SRV target " + srv.getTarget() + " has no address");
     }

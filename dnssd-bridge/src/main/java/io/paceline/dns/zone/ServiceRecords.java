@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
@@ -88,11 +88,11 @@ public final class ServiceRecords implements NameRecords {
    * its address is neither of them, as after the translation for another datacenter.
    */
   private static String address(ServiceEntry entry, int type) {
-    Map<String, TaggedAddress> tagged = entry.instance().taggedAddresses();
-    TaggedAddress wanted = tagged.get(type == Type.A ? "lan_ipv4" : "lan_ipv6");
-    TaggedAddress other = tagged.get(type == Type.A ? "lan_ipv6" : "lan_ipv4");
-    return wanted != null && other != null && other.address().equals(entry.address())
-        ? wanted.address()
+    Map<String, HostAndPort> tagged = entry.instance().taggedAddresses();
+    HostAndPort wanted = tagged.get(type == Type.A ? "lan_ipv4" : "lan_ipv6");
+    HostAndPort other = tagged.get(type == Type.A ? "lan_ipv6" : "lan_ipv4");
+    return wanted != null && other != null && other.host().equals(entry.address())
+        ? wanted.host()
         : entry.address();
   }
 

@@ -2,8 +2,8 @@ package io.paceline.dns.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
@@ -23,8 +23,8 @@ class DualStackInstanceTest {
           .port(80)
           .taggedAddresses(
               Map.of(
-                  "lan_ipv4", TaggedAddress.of("10.1.0.5", 80),
-                  "lan_ipv6", TaggedAddress.of("fd00::5", 80)));
+                  "lan_ipv4", HostAndPort.of("10.1.0.5", 80),
+                  "lan_ipv6", HostAndPort.of("fd00::5", 80)));
 
   @Test
   void a_service_has_the_addresses_of_both_families() {

@@ -116,4 +116,25 @@ public abstract class Member {
 
     abstract Member autoBuild();
   }
+
+  /** The versions of one protocol, as a {@link Member} announces them. Immutable. */
+  @AutoValue
+  public abstract static class VersionRange {
+
+    VersionRange() {}
+
+    /** A range. It is not validated, because peers can announce any numbers. */
+    public static VersionRange of(int min, int max, int current) {
+      return new AutoValue_Member_VersionRange(min, max, current);
+    }
+
+    /** The lowest version that the member understands. */
+    public abstract int min();
+
+    /** The highest version that the member understands. */
+    public abstract int max();
+
+    /** The version that the member speaks. */
+    public abstract int current();
+  }
 }

@@ -9,7 +9,6 @@ import io.paceline.concurrent.ContextLoader;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Query;
-import io.paceline.gossip.cluster.QueryHandler;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
@@ -89,12 +88,12 @@ public final class NodeQueries {
         .thenCompose(begun -> begun);
   }
 
-  public Subscription handle(String name, QueryHandler handler) {
+  public Subscription handle(String name, Consumer<? super Query> handler) {
     QueryFeed<Runnable> serial = new QueryFeed<>(Runnable::run, SharedThreads.EXECUTOR);
     return handle(name, handler, serial::offer);
   }
 
-  public Subscription handle(String name, QueryHandler handler, Executor executor) {
+  public Subscription handle(String name, Consumer<? super Query> handler, Executor executor) {
     RequestRules.requireUnreserved(name);
     requireNonNull(handler, "handler");
     Dispatcher dispatcher = new Dispatcher(name, handler, new OffLoopExecutor(driver, executor));
@@ -107,12 +106,12 @@ public final class NodeQueries {
   /** Passes the queries with one name from the engine's thread to their handler. */
   private final class Dispatcher implements Consumer<ReceivedQuery> {
     private final String name;
-    private final QueryHandler handler;
+    private final Consumer<? super Query> handler;
     private final Executor executor;
     private final ContextLoader subscriber = ContextLoader.capture();
     private final Semaphore room = new Semaphore(HANDLED_AT_ONCE_MAX);
 
-    Dispatcher(String name, QueryHandler handler, Executor executor) {
+    Dispatcher(String name, Consumer<? super Query> handler, Executor executor) {
       this.name = name;
       this.handler = handler;
       this.executor = executor;
@@ -134,7 +133,7 @@ public final class NodeQueries {
 
     private void handle(Query query) {
       try {
-        subscriber.run(() -> handler.onQuery(query));
+        subscriber.run(() -> handler.accept(query));
       } catch (RuntimeException | Error e) {
         LOG.error("handler of query {} failed; it keeps receiving queries", name, e);
       } finally {

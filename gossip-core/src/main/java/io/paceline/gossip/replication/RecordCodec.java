@@ -3,9 +3,9 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
@@ -78,8 +78,7 @@ public final class RecordCodec {
       MsgpackWriter out = fields.value("x").mapHeader(instance.taggedAddresses().size());
       instance
           .taggedAddresses()
-          .forEach(
-              (tag, at) -> out.string(tag).arrayHeader(2).string(at.address()).uint64(at.port()));
+          .forEach((tag, at) -> out.string(tag).arrayHeader(2).string(at.host()).uint64(at.port()));
     }
     if (instance.enableTagOverride()) {
       fields.value("o").bool(true);
@@ -231,16 +230,16 @@ public final class RecordCodec {
     return map;
   }
 
-  private static Map<String, TaggedAddress> readTaggedAddresses(MsgpackReader in)
+  private static Map<String, HostAndPort> readTaggedAddresses(MsgpackReader in)
       throws WireFormatException {
-    Map<String, TaggedAddress> addresses = new LinkedHashMap<>();
+    Map<String, HostAndPort> addresses = new LinkedHashMap<>();
     for (int left = in.mapHeader(); left > 0; left--) {
       String tag = in.string();
       int count = in.arrayHeader();
       if (count < 2) {
         throw new WireFormatException(Reason.MALFORMED, "tagged address needs two parts");
       }
-      addresses.put(tag, TaggedAddress.of(in.string(), in.uint16()));
+      addresses.put(tag, HostAndPort.of(in.string(), in.uint16()));
       skip(in, count - 2);
     }
     return addresses;

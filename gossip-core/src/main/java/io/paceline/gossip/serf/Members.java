@@ -2,8 +2,8 @@ package io.paceline.gossip.serf;
 
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.Member.VersionRange;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.VersionRange;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import java.util.Comparator;

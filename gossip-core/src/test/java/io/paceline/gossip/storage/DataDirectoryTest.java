@@ -11,7 +11,6 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.local.CheckTimes;
 import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.gossip.message.PeerAddress;
@@ -124,10 +123,10 @@ final class DataDirectoryTest {
                 .request("POST", "{}")
                 .followRedirects(true)
                 .failuresBeforeWarning(2)
-                .tls(CheckTls.UNVERIFIED.serverName("b"))
+                .tls(HealthCheck.Tls.UNVERIFIED.serverName("b"))
                 .build(),
             HealthCheck.udp("localhost", 53).build(),
-            HealthCheck.h2ping("localhost", 443).tls(CheckTls.VERIFIED).build(),
+            HealthCheck.h2ping("localhost", 443).tls(HealthCheck.Tls.VERIFIED).build(),
             HealthCheck.alias("n2", "db").build(),
             HealthCheck.grpc("localhost", 81, "shop.Orders").build());
     List<HealthCheck> all = new ArrayList<>(checks);

@@ -3,8 +3,8 @@ package io.paceline.kubernetes;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +84,10 @@ record AnnotatedPod(
 
   /** Keeps what an operator has added to the instance: a drain, maintenance, further checks. */
   private ServiceInstance withState(ServiceInstance description, Optional<ServiceInstance> own) {
-    Map<String, TaggedAddress> tagged = new TreeMap<>();
+    Map<String, HostAndPort> tagged = new TreeMap<>();
     for (String address : addresses) {
       String tag = address.contains(":") ? "lan_ipv6" : "lan_ipv4";
-      tagged.put(tag, TaggedAddress.of(address, description.port()));
+      tagged.put(tag, HostAndPort.of(address, description.port()));
     }
     ServiceInstance.Builder instance =
         own.orElse(description).toBuilder()

@@ -3,8 +3,8 @@ package io.paceline.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.Transport;
 import io.paceline.testing.Promise;
 import java.time.Instant;
@@ -155,7 +155,7 @@ class AnnotatedPodTest {
     assertThat(web.taggedAddresses())
         .isEqualTo(
             Map.of(
-                "lan_ipv4", TaggedAddress.of("10.0.0.1", 8080),
-                "lan_ipv6", TaggedAddress.of("fd00::1", 8080)));
+                "lan_ipv4", HostAndPort.of("10.0.0.1", 8080),
+                "lan_ipv6", HostAndPort.of("fd00::1", 8080)));
   }
 }

@@ -11,7 +11,6 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.TestCa;
 import io.paceline.tls.PemTls;
@@ -85,8 +84,8 @@ class CheckTlsTest {
   @ParameterizedTest
   @MethodSource("checks")
   void an_unknown_certificate_passes_only_without_verification(HealthCheck check) throws Exception {
-    assertThat(status(check, CheckTls.UNVERIFIED)).isEqualTo(HealthStatus.PASSING);
-    assertThatThrownBy(() -> status(check, CheckTls.VERIFIED.serverName(NAME)))
+    assertThat(status(check, HealthCheck.Tls.UNVERIFIED)).isEqualTo(HealthStatus.PASSING);
+    assertThatThrownBy(() -> status(check, HealthCheck.Tls.VERIFIED.serverName(NAME)))
         .isInstanceOf(SSLException.class);
   }
 
@@ -96,11 +95,12 @@ class CheckTlsTest {
     SSLContext before = SSLContext.getDefault();
     SSLContext.setDefault(trusting);
     try {
-      assertThat(status(check, CheckTls.VERIFIED.serverName(NAME))).isEqualTo(HealthStatus.PASSING);
-      assertThat(status(check, CheckTls.VERIFIED))
+      assertThat(status(check, HealthCheck.Tls.VERIFIED.serverName(NAME)))
+          .isEqualTo(HealthStatus.PASSING);
+      assertThat(status(check, HealthCheck.Tls.VERIFIED))
           .as("by its address")
           .isEqualTo(HealthStatus.PASSING);
-      assertThatThrownBy(() -> status(check, CheckTls.VERIFIED.serverName("other")))
+      assertThatThrownBy(() -> status(check, HealthCheck.Tls.VERIFIED.serverName("other")))
           .isInstanceOf(SSLException.class);
     } finally {
       SSLContext.setDefault(before);
@@ -109,11 +109,11 @@ class CheckTlsTest {
 
   @Test
   void the_server_name_is_sent() throws Exception {
-    assertThat(status(checks().get(0), CheckTls.UNVERIFIED.serverName("other")))
+    assertThat(status(checks().get(0), HealthCheck.Tls.UNVERIFIED.serverName("other")))
         .isEqualTo(HealthStatus.WARNING);
   }
 
-  private static HealthStatus status(HealthCheck check, CheckTls tls) throws Exception {
+  private static HealthStatus status(HealthCheck check, HealthCheck.Tls tls) throws Exception {
     return ProbesTest.execute(check.toBuilder().tls(tls).build(), Duration.ofSeconds(60)).status();
   }
 }

@@ -7,7 +7,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.local.Prober;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,7 +55,7 @@ class NettyProberTest {
     for (int i = 0; i < 50; i++) {
       hanging.add(run(HealthCheck.http("http://127.0.0.1:" + port)));
       hanging.add(run(HealthCheck.grpc("127.0.0.1", port, "")));
-      hanging.add(run(HealthCheck.tcp("127.0.0.1", port).tls(CheckTls.UNVERIFIED)));
+      hanging.add(run(HealthCheck.tcp("127.0.0.1", port).tls(HealthCheck.Tls.UNVERIFIED)));
     }
     while (accepted.size() < hanging.size()) {
       accept();
@@ -105,7 +104,7 @@ class NettyProberTest {
   @ValueSource(booleans = {false, true})
   void a_cancelled_run_closes_its_connection(boolean tls) throws IOException {
     HealthCheck.Builder check = HealthCheck.grpc("127.0.0.1", port, "");
-    CompletableFuture<CheckResult> run = run(tls ? check.tls(CheckTls.UNVERIFIED) : check);
+    CompletableFuture<CheckResult> run = run(tls ? check.tls(HealthCheck.Tls.UNVERIFIED) : check);
     Socket socket = accept();
     assertThat(socket.getInputStream().read()).as("the first byte").isNotNegative();
     run.cancel(true);

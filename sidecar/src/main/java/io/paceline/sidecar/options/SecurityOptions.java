@@ -112,7 +112,7 @@ public final class SecurityOptions {
             OptionValues.naming(
                 "--encryption", () -> Encryption.valueOf(encryption.toUpperCase(Locale.ROOT))))
         .allowUnencrypted(allowUnencrypted)
-        .allow(allow)
+        .allow(allow.stream().map(Cidr::toString).toList())
         .checkTargets(checkTargets()::admits);
     // The library has the same rule, but its message cannot name the options.
     boolean open = keyFile == null || !encryption.equals("require");

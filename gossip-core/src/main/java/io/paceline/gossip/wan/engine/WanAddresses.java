@@ -1,9 +1,9 @@
 package io.paceline.gossip.wan.engine;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +27,13 @@ final class WanAddresses {
 
   private static ServiceInstance instance(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
-    Map<String, TaggedAddress> tagged = instance.taggedAddresses();
-    TaggedAddress own = TaggedAddress.of(entry.address(), instance.port());
-    return first(tagged, wan -> !wan.address().isEmpty())
+    Map<String, HostAndPort> tagged = instance.taggedAddresses();
+    HostAndPort own = HostAndPort.of(entry.address(), instance.port());
+    return first(tagged, wan -> !wan.host().isEmpty())
         .map(
             wan ->
                 instance.toBuilder()
-                    .address(wan.address())
+                    .address(wan.host())
                     .port(wan.port() == 0 ? own.port() : wan.port())
                     .taggedAddresses(withLan(tagged, own))
                     .build())

@@ -2,10 +2,10 @@ package io.paceline.gossip.wan.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -18,18 +18,18 @@ final class WanAddressesTest {
         imported(
                 NODE,
                 Map.of(
-                    "wan_ipv4", TaggedAddress.of("10.0.0.1", 80),
-                    "wan", TaggedAddress.of("198.51.100.1", 8080)))
+                    "wan_ipv4", HostAndPort.of("10.0.0.1", 80),
+                    "wan", HostAndPort.of("198.51.100.1", 8080)))
             .instance();
 
     assertThat(web.address()).contains("198.51.100.1");
     assertThat(web.port()).isEqualTo(8080);
-    assertThat(web.taggedAddresses()).containsEntry("lan", TaggedAddress.of("10.0.0.1", 80));
+    assertThat(web.taggedAddresses()).containsEntry("lan", HostAndPort.of("10.0.0.1", 80));
   }
 
   @Test
   void a_wan_address_without_a_port_keeps_the_port() {
-    ServiceEntry web = imported(NODE, Map.of("wan_ipv6", TaggedAddress.of("2001:db8::1", 0)));
+    ServiceEntry web = imported(NODE, Map.of("wan_ipv6", HostAndPort.of("2001:db8::1", 0)));
 
     assertThat(web.address()).isEqualTo("2001:db8::1");
     assertThat(web.instance().port()).isEqualTo(80);
@@ -44,11 +44,11 @@ final class WanAddressesTest {
 
   @Test
   void an_empty_wan_address_is_ignored() {
-    assertThat(imported(NODE, Map.of("wan", TaggedAddress.of("", 1))).address())
+    assertThat(imported(NODE, Map.of("wan", HostAndPort.of("", 1))).address())
         .isEqualTo("10.0.0.1");
   }
 
-  private static ServiceEntry imported(NodeEntry node, Map<String, TaggedAddress> tagged) {
+  private static ServiceEntry imported(NodeEntry node, Map<String, HostAndPort> tagged) {
     ServiceEntry web =
         ServiceEntry.of(
             ServiceInstance.builder("web").port(80).taggedAddresses(tagged).build(), node);

@@ -6,7 +6,6 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.consul.json.CheckJson;
@@ -158,7 +157,8 @@ public final class CheckDefinitions {
   }
 
   private HealthCheck.Builder withTls(boolean wanted, HealthCheck.Builder check) {
-    CheckTls tls = json.tlsSkipVerify() ? CheckTls.UNVERIFIED : CheckTls.VERIFIED;
+    HealthCheck.Tls tls =
+        json.tlsSkipVerify() ? HealthCheck.Tls.UNVERIFIED : HealthCheck.Tls.VERIFIED;
     return wanted ? check.tls(tls.serverName(json.tlsServerName())) : check;
   }
 

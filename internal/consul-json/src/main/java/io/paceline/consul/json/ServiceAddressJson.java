@@ -1,7 +1,7 @@
 package io.paceline.consul.json;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TaggedAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ public record ServiceAddressJson(String address, int port) {
     Map<String, ServiceAddressJson> all = new TreeMap<>();
     instance
         .taggedAddresses()
-        .forEach((tag, at) -> all.put(tag, new ServiceAddressJson(at.address(), at.port())));
+        .forEach((tag, at) -> all.put(tag, new ServiceAddressJson(at.host(), at.port())));
     return all;
   }
 
@@ -34,20 +34,20 @@ public record ServiceAddressJson(String address, int port) {
   }
 
   /** Those of a response, without any whose port is invalid. */
-  static Map<String, TaggedAddress> usable(Map<String, ServiceAddressJson> json) {
-    Map<String, TaggedAddress> all = new LinkedHashMap<>();
+  static Map<String, HostAndPort> usable(Map<String, ServiceAddressJson> json) {
+    Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
         (tag, at) -> {
           if (at.port >= 0 && at.port <= PORT_MAX) {
-            all.put(tag, TaggedAddress.of(at.address, at.port));
+            all.put(tag, HostAndPort.of(at.address, at.port));
           }
         });
     return all;
   }
 
   /** Those of a request, where a tag such as {@code lan_ipv6} requires its family. */
-  static Map<String, TaggedAddress> validated(Map<String, ServiceAddressJson> json) {
-    Map<String, TaggedAddress> all = new LinkedHashMap<>();
+  static Map<String, HostAndPort> validated(Map<String, ServiceAddressJson> json) {
+    Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
         (tag, at) -> {
           String family = tag.substring(tag.indexOf('_') + 1);
@@ -55,7 +55,7 @@ public record ServiceAddressJson(String address, int port) {
             throw new IllegalArgumentException(
                 "Service tagged address \"" + tag + "\" must be a valid " + family + " address");
           }
-          all.put(tag, TaggedAddress.of(at.address, at.port));
+          all.put(tag, HostAndPort.of(at.address, at.port));
         });
     return all;
   }
