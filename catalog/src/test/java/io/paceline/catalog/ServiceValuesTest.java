@@ -105,9 +105,6 @@ class ServiceValuesTest {
             HostAndPort.of("a", 1),
             HostAndPort.of("a", 2),
             HostAndPort.of("b", 1),
-            HostAndPort.of("a", 1),
-            HostAndPort.of("a", 2),
-            HostAndPort.of("b", 1),
             Attribute.of("k"),
             Attribute.of("k", Bytes.EMPTY));
     return Stream.of(instances(), nodes(), checks(), others).flatMap(List::stream).toList();
