@@ -35,7 +35,11 @@ final class ChannelChooser {
 
   Optional<Chosen> choose(Predicate<ServiceEntry> isUsable) {
     try {
-      return chooser.choose("", isUsable);
+      Optional<Chosen> chosen = chooser.choose("", isUsable);
+      if (chosen.isEmpty()) {
+        refreshIfChanged(); // another user of the chooser may have ejected the connected instances
+      }
+      return chosen;
     } catch (IllegalStateException closed) {
       return Optional.empty();
     }
@@ -63,10 +67,14 @@ final class ChannelChooser {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
   void end(CallAttempt attempt, CallOutcome outcome) {
     attempt.end(outcome);
-    Selection now = selection(); // another user of the chooser may have changed it too
+    refreshIfChanged();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
+  private void refreshIfChanged() {
+    Selection now = selection();
     if (resolved.getAndSet(now) != now) {
       helper.getSynchronizationContext().execute(helper::refreshNameResolution);
     }

@@ -19,6 +19,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.RecordingCatalog;
@@ -40,6 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -188,6 +190,21 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
+  void calls_leave_the_zone_of_an_instance_that_another_user_of_the_chooser_has_ejected()
+      throws Exception {
+    ServiceChooser shared = chooser.zone("a").build();
+    channel = open(builder(service -> shared));
+    instance("a");
+    awaitAnswers("a");
+    instance("b");
+    assertThat(answers()).containsExactly("a");
+
+    shared.choose().orElseThrow().begin().end(CallOutcome.NO_RESPONSE);
+
+    until(() -> answers().equals(Set.of("b")));
+  }
+
+  @Test
   void server_errors_in_a_row_eject() throws Exception {
     Backend a = instance("a");
     instance("b");
@@ -231,8 +248,12 @@ class ChooserLoadBalancerTest {
   }
 
   private ManagedChannelBuilder<?> builder() {
+    return builder(service -> chooser.build());
+  }
+
+  private ManagedChannelBuilder<?> builder(Function<String, ServiceChooser> choosers) {
     NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(catalog, service -> chooser.build()));
+    registry.register(new PacelineNameResolverProvider(catalog, choosers));
     return Grpc.newChannelBuilder(
         "paceline:///orders", InsecureChannelCredentials.create(), registry);
   }
