@@ -49,11 +49,6 @@ public final class Bytes {
     return value[index] & 0xff;
   }
 
-  /** A copy of the bytes from {@code from} (inclusive) to the end. */
-  public Bytes from(int from) {
-    return wrap(Arrays.copyOfRange(value, from, value.length));
-  }
-
   /** A copy of the bytes. */
   public byte[] toByteArray() {
     return value.clone();

@@ -14,6 +14,7 @@ import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.message.SerfMessage.Relay;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,7 +136,7 @@ class SerfVectorTest {
   }
 
   private static Bytes reencode(Bytes tagged) throws WireFormatException {
-    Bytes original = tagged.from(1);
+    Bytes original = Bytes.wrap(Arrays.copyOfRange(tagged.toByteArray(), 1, tagged.size()));
     Bytes encoded =
         switch (Kind.values()[tagged.at(0)]) {
           case MESSAGE ->
