@@ -1,9 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.concurrent.Unloading;
 import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;

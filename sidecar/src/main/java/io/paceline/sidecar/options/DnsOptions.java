@@ -6,8 +6,8 @@ import static io.paceline.sidecar.options.OptionValues.requireResolvable;
 import static io.paceline.sidecar.options.OptionValues.toMap;
 
 import io.paceline.AgentlessConfig;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
