@@ -1,36 +1,38 @@
 package io.paceline.consul.client;
 
-import java.util.concurrent.TimeUnit;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
 
 /**
  * Excludes a failed server for 5 s. The time doubles with each failed trial request, up to a
  * minute. Not thread-safe.
  */
 final class CircuitBreaker {
-  private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(60);
-
-  private int failures;
+  private final Backoff backoff =
+      Backoff.withoutJitter(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  private boolean failed;
   private long openUntil;
 
   /** Whether the server may be asked. */
   boolean allows(long nowNanos) {
-    return failures == 0 || nowNanos - openUntil >= 0;
+    return !failed || nowNanos - openUntil >= 0;
   }
 
   /** How long it stays open; not positive if it does not. */
   long remaining(long nowNanos) {
-    return failures == 0 ? 0 : openUntil - nowNanos;
+    return failed ? openUntil - nowNanos : 0;
   }
 
   void onSuccess() {
-    failures = 0;
+    failed = false;
+    backoff.reset();
   }
 
   void onFailure(long nowNanos) {
     if (!allows(nowNanos)) {
       return; // ignore requests that were in progress when it opened
     }
-    openUntil = nowNanos + Backoff.doubled(FIRST_NANOS, LONGEST_NANOS, failures++);
+    failed = true;
+    openUntil = nowNanos + backoff.nextNanos();
   }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
@@ -13,6 +12,7 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;

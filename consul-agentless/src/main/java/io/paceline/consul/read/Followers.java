@@ -12,11 +12,11 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.read.QueryFollower.State;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.HashMap;
@@ -253,7 +253,7 @@ public final class Followers implements AutoCloseable {
   }
 
   private State follow(String name, CatalogPart part) {
-    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     BlockingQuery query =
         new BlockingQuery(
             part.path(), config, servers.config(), waitMillis, backoff, servers.nanoTime());

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toSet;
 import com.google.gson.JsonObject;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -14,6 +13,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
@@ -73,7 +73,7 @@ public final class NameList implements AutoCloseable {
   }
 
   private void run() {
-    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     while (!cancellation.isCancelled()) {
       try {
         read();

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -12,6 +11,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -114,7 +114,7 @@ final class ServerMonitor implements AutoCloseable {
   }
 
   private void run() {
-    Backoff backoff = new Backoff(BACKOFF_FIRST, interval, servers.random());
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
     try {
       while (!cancellation.isCancelled()) {
         inContact = probeOrReplace();

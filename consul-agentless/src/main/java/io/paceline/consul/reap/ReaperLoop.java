@@ -1,12 +1,12 @@
 package io.paceline.consul.reap;
 
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.hash.RendezvousRank;
+import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -72,7 +72,7 @@ public final class ReaperLoop {
   private final class Orphan {
     final String member;
     final int rank;
-    final Backoff backoff = new Backoff(RETRY_FIRST, RETRY_LONGEST, servers.random());
+    final Backoff backoff = Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, servers.random());
     Report report;
     long inspectAt;
     long version = -1; // of its node; negative until the node is read

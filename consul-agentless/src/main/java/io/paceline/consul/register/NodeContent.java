@@ -2,13 +2,13 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -241,7 +241,7 @@ final class NodeContent {
       log.warn("could not {} in Consul; retrying: {}", change.action(), e.getMessage());
     }
     Backoff backoff =
-        last == null ? new Backoff(RETRY_FIRST, RETRY_LONGEST, random) : last.backoff();
+        last == null ? Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, random) : last.backoff();
     long retryAt = now + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
     failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
   }

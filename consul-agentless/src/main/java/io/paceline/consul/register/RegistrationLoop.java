@@ -1,7 +1,6 @@
 package io.paceline.consul.register;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
@@ -12,6 +11,7 @@ import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -84,9 +84,9 @@ public final class RegistrationLoop {
     this.writer = new NodeWriter(servers, node, servers.requestDeadline(), cancellation);
     this.content = new NodeContent(node, writer, servers.random());
     this.session = new Session(servers, node, config.sessionTtl(), cancellation);
-    this.backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
-    this.sessionBackoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
-    this.verifyBackoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    this.sessionBackoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    this.verifyBackoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     this.writeAt = nowNanos + spread(START_SPREAD_MAX_NANOS);
     this.sessionAt = nowNanos;
     this.verifyAt = nowNanos + verifyInterval();

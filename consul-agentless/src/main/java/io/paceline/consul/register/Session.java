@@ -1,6 +1,5 @@
 package io.paceline.consul.register;
 
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;
@@ -9,6 +8,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,10 +28,10 @@ final class Session {
   private final long ttlNanos;
   private final Cancellation cancellation;
 
+  private final Backoff backoff = Backoff.withoutJitter(RETRY_FIRST, RETRY_LONGEST);
   private @Nullable String id;
   private long renewedAt;
   private long renewAt;
-  private int failures;
 
   Session(ServerGroup servers, OwnNode node, Duration ttl, Cancellation cancellation) {
     this.servers = servers;
@@ -133,7 +133,7 @@ final class Session {
   }
 
   private void onRenewed(long nowNanos) {
-    failures = 0;
+    backoff.reset();
     renewedAt = nowNanos;
     long third = ttlNanos / 3;
     renewAt = nowNanos + third - third / 10 + servers.random().nextLong(third / 5 + 1);
@@ -146,9 +146,7 @@ final class Session {
   private void onFailure(long nowNanos, ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     boolean patient = renewalAge(nowNanos) > ttlNanos;
-    long quick = Backoff.doubled(RETRY_FIRST.toNanos(), RETRY_LONGEST.toNanos(), failures);
-    long retry = Math.min(quick, ttlNanos / 6);
+    long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
     renewAt = nowNanos + (patient ? servers.random().nextLong(ttlNanos + 1) : retry);
-    failures++;
   }
 }

@@ -8,7 +8,6 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ManualClock;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
@@ -18,6 +17,7 @@ import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.read.BlockingQuery.ConsulIndex;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,8 @@ final class BlockingQueryTest {
         ConsulCatalogConfig.builder().consistency(consistency).build(),
         ConsulConfig.of("a"),
         new AtomicLong(55_000),
-        new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),
+        Backoff.withFullJitter(
+            Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),
         clock.getAsLong());
   }
 

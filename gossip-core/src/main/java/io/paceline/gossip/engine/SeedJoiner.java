@@ -4,6 +4,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimProtocol;
+import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,9 +66,9 @@ final class SeedJoiner {
   private final Outbox out;
   private final SeedDialer dialer;
   private final Map<String, Seed> seeds = new LinkedHashMap<>();
+  private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
   private boolean ticking;
-  private long retryNanos = FIRST_RETRY.toNanos();
 
   SeedJoiner(SerfProtocol serf, SwimProtocol swim, RandomGenerator random, Outbox out) {
     this.serf = serf;
@@ -132,9 +133,8 @@ final class SeedJoiner {
   }
 
   private void scheduleTick(long nowNanos) {
-    long half = forClusterSize(retryNanos) / 2;
+    long half = forClusterSize(backoff.nextNanos()) / 2;
     swim.timers().at(nowNanos + half + random.nextLong(half), this::onTick);
-    retryNanos = Math.min(2 * retryNanos, RETRY.toNanos());
   }
 
   private void onTick(long nowNanos) {
@@ -206,7 +206,7 @@ final class SeedJoiner {
     Optional<PeerAddress> peer =
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
     peer.ifPresent(address -> out.event(new EngineEvent.SeedTried(name, address, "", 0)));
-    boolean early = retryNanos < RETRY.toNanos(); // the first dial may well be answered yet
+    boolean early = !backoff.hasReachedLongest(); // the first dial may well be answered yet
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
       dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);

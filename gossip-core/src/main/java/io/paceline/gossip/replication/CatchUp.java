@@ -5,6 +5,8 @@ import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,9 +25,9 @@ final class CatchUp {
   private static final int PARTIAL_PEERS = 8;
 
   /** A peer drops requests until it knows this member, so the first retries come soon. */
-  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration FIRST_RETRY = Duration.ofMillis(50);
 
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
    * How long to wait for an owner that only the peer considers alive. After a partition it may take
@@ -40,6 +42,7 @@ final class CatchUp {
   private final DeadlineQueue timers;
   private final PeerTable peers;
   private final AntiEntropy antiEntropy;
+  private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
   /** Peers with a partial catalog, all of which has arrived. */
   private final List<String> matched = new ArrayList<>();
@@ -50,7 +53,6 @@ final class CatchUp {
   private @Nullable Target target;
   private @Nullable Long firstResponseNanos;
   private @Nullable Timer retry;
-  private long retryNanos;
 
   CatchUp(String localName, DeadlineQueue timers, PeerTable peers, AntiEntropy antiEntropy) {
     this.localName = localName;
@@ -77,7 +79,7 @@ final class CatchUp {
    */
   void onClusterFoundLate(long nowNanos) {
     membersSpreading = true;
-    timers.at(nowNanos + RETRY_NANOS, now -> membersSpreading = false);
+    timers.at(nowNanos + RETRY.toNanos(), now -> membersSpreading = false);
   }
 
   /** Starts, or starts again: earlier responses no longer count. */
@@ -89,8 +91,8 @@ final class CatchUp {
 
   void onPeerAvailable(long nowNanos) {
     if (running && retry == null) {
-      retryNanos = FIRST_RETRY_NANOS;
-      askAt(nowNanos + retryNanos);
+      backoff.reset();
+      askAt(nowNanos + backoff.nextNanos());
     }
   }
 
@@ -118,7 +120,7 @@ final class CatchUp {
       firstResponseNanos = nowNanos;
     }
     if (requested) {
-      askAt(nowNanos + RETRY_NANOS); // an earlier request would transfer them twice
+      askAt(nowNanos + RETRY.toNanos()); // an earlier request would transfer them twice
     }
     target = new Target(summary.sender(), summary.completeness(), new ArrayList<>(summary.logs()));
     onProgress(nowNanos);
@@ -158,8 +160,7 @@ final class CatchUp {
         peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
     if (peer != null) {
       antiEntropy.compareWith(peer, true);
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS);
-      askAt(nowNanos + retryNanos);
+      askAt(nowNanos + backoff.nextNanos());
     }
   }
 

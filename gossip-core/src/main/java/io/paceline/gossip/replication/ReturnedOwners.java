@@ -7,10 +7,11 @@ import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,9 @@ final class ReturnedOwners {
   private static final int OWNERS_PER_ROUND = 16;
 
   /** An owner drops requests until it knows this member, so the first retries come soon. */
-  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration FIRST_RETRY = Duration.ofMillis(50);
 
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   private static final class Unconfirmed {
     final OwnerLog log;
@@ -44,12 +45,12 @@ final class ReturnedOwners {
   private final Replicas replicas;
   private final CatalogView view;
   private final AntiEntropy antiEntropy;
+  private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
   /** In the order in which they are asked next. */
   private final Map<String, Unconfirmed> byOwner = new LinkedHashMap<>();
 
   private @Nullable Timer round;
-  private long retryNanos;
 
   ReturnedOwners(
       DeadlineQueue timers,
@@ -71,8 +72,8 @@ final class ReturnedOwners {
       askOwner(kept);
     }
     if (byOwner.size() == 1) {
-      retryNanos = FIRST_RETRY_NANOS;
-      retryAt(nowNanos + retryNanos);
+      backoff.reset();
+      retryAt(nowNanos + backoff.nextNanos());
     }
   }
 
@@ -100,7 +101,7 @@ final class ReturnedOwners {
       }
     }
     if (reports && requested && complete) {
-      retryAt(nowNanos + RETRY_NANOS); // an earlier request would transfer many logs twice
+      retryAt(nowNanos + RETRY.toNanos()); // an earlier request would transfer many logs twice
     }
   }
 
@@ -136,8 +137,7 @@ final class ReturnedOwners {
       byOwner.remove(pending.log.owner());
       byOwner.put(pending.log.owner(), pending);
     }
-    retryNanos = Math.min(2 * retryNanos, RETRY_NANOS);
-    retryAt(nowNanos + retryNanos);
+    retryAt(nowNanos + backoff.nextNanos());
   }
 
   private void askOwner(OwnerLog log) {

@@ -2,6 +2,8 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,9 +102,10 @@ final class CrashWatches {
   private final class Watch {
     final String member;
     final PeerAddress address;
+    private final Backoff backoff =
+        Backoff.withoutJitter(core.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
     private @Nullable PendingPing ping;
     private @Nullable Long ackedNanos;
-    private long backoffNanos;
 
     Watch(String member, PeerAddress address) {
       this.member = member;
@@ -140,18 +143,17 @@ final class CrashWatches {
     }
 
     private void onRenewal(long nowNanos) {
-      backoffNanos = 0;
+      backoff.reset();
       open(nowNanos);
     }
 
     /** A connection that was never acked is no evidence: a firewall may refuse it. */
     private void onEnded(long nowNanos, PendingPing opened) {
       Long sinceNanos = ackedNanos;
-      boolean wasStable = sinceNanos != null && nowNanos - sinceNanos >= STABLE_NANOS;
-      long firstNanos = core.config.gossip().interval().toNanos();
-      backoffNanos =
-          Math.min(RENEWAL_NANOS, Math.max(firstNanos, wasStable ? 0 : 2 * backoffNanos));
-      opened.timeoutAt(nowNanos + backoffNanos, this::open);
+      if (sinceNanos != null && nowNanos - sinceNanos >= STABLE_NANOS) {
+        backoff.reset();
+      }
+      opened.timeoutAt(nowNanos + backoff.nextNanos(), this::open);
       if (sinceNanos != null) {
         core.counters.increment(SwimCounter.WATCHES_BROKEN);
         onBroken.accept(member, nowNanos);

@@ -3,6 +3,7 @@ package io.paceline.kubernetes;
 import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
+import io.paceline.ratelimit.Backoff;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class PodWatch implements Runnable {
   /** Nine times the kubelet's default limit of all pods. */
   static final int PODS_MAX = 1000;
 
-  private static final long BACKOFF_MILLIS_MIN = 100;
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
 
   /** The server's end of a watch brings a bookmark, which keeps the resource version usable. */
   private static final Duration END_MARGIN = Duration.ofSeconds(1);
@@ -53,7 +54,7 @@ final class PodWatch implements Runnable {
   private long ignored;
 
   // Confined to the thread of run().
-  private long backoffMillis = BACKOFF_MILLIS_MIN;
+  private final Backoff backoff;
   private boolean announceContact = true;
 
   /** Calls {@code onChange}, which must not block, after each change of the pods. */
@@ -61,6 +62,7 @@ final class PodWatch implements Runnable {
     this.server = server;
     this.times = times;
     this.onChange = onChange;
+    this.backoff = Backoff.withEqualJitter(BACKOFF_FIRST, times.backoffMax(), new Random());
   }
 
   /** The last known pods; absent before the first list. */
@@ -96,8 +98,7 @@ final class PodWatch implements Runnable {
           onFailure(e);
         }
         loseContact();
-        Thread.sleep(ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis));
-        backoffMillis = Math.min(2 * backoffMillis, times.backoffMax().toMillis());
+        TimeUnit.NANOSECONDS.sleep(backoff.nextNanos());
       }
     } catch (InterruptedException e) {
       log.debug("stopped following the pods");
@@ -134,7 +135,7 @@ final class PodWatch implements Runnable {
         failures.increment();
         return;
       }
-      backoffMillis = BACKOFF_MILLIS_MIN;
+      backoff.reset();
     }
   }
 

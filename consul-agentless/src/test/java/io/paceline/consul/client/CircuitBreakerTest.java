@@ -4,34 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.ManualClock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The small clocks and counters that keep this module from being a nuisance. */
-final class PacingTest {
+final class CircuitBreakerTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long T0 = ManualClock.START;
-
-  @Test
-  void backoff_draws_from_nothing_to_a_ceiling_that_doubles_up_to_its_longest() {
-    Backoff backoff =
-        new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1));
-    long ceiling = SECOND / 4;
-    List<Long> late = new ArrayList<>();
-    for (int i = 0; i < 1000; i++) {
-      long wait = backoff.nextNanos();
-      assertThat(wait).isBetween(0L, Math.min(ceiling, 30 * SECOND));
-      ceiling = Math.min(ceiling * 2, 30 * SECOND);
-      if (i > 10) {
-        late.add(wait);
-      }
-    }
-    assertThat(late).anyMatch(wait -> wait < 5 * SECOND).anyMatch(wait -> wait > 25 * SECOND);
-    backoff.reset();
-    assertThat(backoff.nextNanos()).isLessThanOrEqualTo(SECOND / 4);
-  }
 
   @Test
   void breaker_opens_for_5_s_then_twice_as_long_up_to_a_minute_and_closes_on_success() {
