@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * Checks the class path when a part starts. The JVM loads a class at its first use, which may be
  * hours later and on a thread that can only log the error (ADR 106). Not thread-safe.
  *
- * <p>A class is named by a literal in a lambda, so that it is loaded here and not before, and so
- * that tools which relocate or remove classes see the reference.
+ * <p>Classes are given by their names, because this module depends on none of the libraries. Tools
+ * that relocate classes, such as Maven's shade plugin, also rewrite such string constants.
  */
 public final class RequiredLibraries {
   private static final Pattern MINOR_VERSION = Pattern.compile("\\d+\\.\\d+");
@@ -43,17 +43,33 @@ public final class RequiredLibraries {
     }
   }
 
+  /** Requires the artifacts of Netty that every part with sockets needs. */
+  public RequiredLibraries requireNetty() {
+    return require("io.netty", "netty-common", "io.netty.util.NetUtil")
+        .require("io.netty", "netty-buffer", "io.netty.buffer.ByteBuf")
+        .require("io.netty", "netty-transport", "io.netty.channel.Channel")
+        .require("io.netty", "netty-handler", "io.netty.handler.ssl.SslHandler");
+  }
+
+  /** Requires the classes of Netty's epoll transport. Its native library is optional. */
+  public RequiredLibraries requireEpoll() {
+    return require(
+            "io.netty", "netty-transport-native-unix-common", "io.netty.channel.unix.UnixChannel")
+        .require("io.netty", "netty-transport-classes-epoll", "io.netty.channel.epoll.Epoll");
+  }
+
   /**
-   * Requires an artifact, given one of its classes.
+   * Requires an artifact, given the name of one of its classes. The class is not initialized.
    *
    * @throws IllegalStateException if the class cannot be loaded, or if its jar states another minor
    *     version than an earlier one of the group
    */
-  public RequiredLibraries require(String group, String artifact, Supplier<Class<?>> type) {
+  public RequiredLibraries require(String group, String artifact, String className) {
     String version;
     try {
-      version = type.get().getPackage().getImplementationVersion();
-    } catch (LinkageError e) {
+      Class<?> type = Class.forName(className, false, RequiredLibraries.class.getClassLoader());
+      version = type.getPackage().getImplementationVersion();
+    } catch (ClassNotFoundException | LinkageError e) {
       throw new IllegalStateException(
           "%s needs %s:%s, which is missing or does not fit the other jars (%s); check the application's exclusions and versions"
               .formatted(user, group, artifact, e),

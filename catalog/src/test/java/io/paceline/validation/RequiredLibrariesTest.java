@@ -13,8 +13,8 @@ class RequiredLibrariesTest {
   @Test
   void missing_class_is_an_error_that_names_the_artifact() {
     assertThatIllegalStateException()
-        .isThrownBy(() -> libraries.require("org.example", "codec", RequiredLibrariesTest::missing))
-        .withMessageContainingAll("gossip needs org.example:codec", "org/example/Decoder");
+        .isThrownBy(() -> libraries.require("org.example", "codec", "org.example.Decoder"))
+        .withMessageContainingAll("gossip needs org.example:codec", "org.example.Decoder");
   }
 
   @Test
@@ -25,10 +25,12 @@ class RequiredLibrariesTest {
 
   @Test
   void versions_must_agree_within_a_group_only() {
-    libraries.require("one", "slf4j", () -> Logger.class).require("two", "junit", () -> Test.class);
+    libraries
+        .require("one", "slf4j", Logger.class.getName())
+        .require("two", "junit", Test.class.getName());
 
     assertThatIllegalStateException()
-        .isThrownBy(() -> libraries.require("one", "junit", () -> Test.class))
+        .isThrownBy(() -> libraries.require("one", "junit", Test.class.getName()))
         .withMessageContaining("one version of one, but found slf4j 2.0 and junit");
   }
 

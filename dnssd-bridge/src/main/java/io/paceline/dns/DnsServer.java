@@ -20,6 +20,7 @@ import io.paceline.dns.update.UpdateProcessor;
 import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
 import io.paceline.dns.zone.DnsResponder;
+import io.paceline.validation.RequiredLibraries;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -136,7 +137,11 @@ public final class DnsServer implements AutoCloseable {
   }
 
   private static NettyTransport bestTransport() {
-    DnsLibraries.requireForServer();
+    RequiredLibraries.of("the DNS server")
+        .requireNetty()
+        .requireEpoll()
+        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
+    RequiredLibraries.requireHostResolver();
     return NettyTransport.best();
   }
 

@@ -8,6 +8,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.ImportCandidates;
 import io.paceline.dns.mdns.MdnsDriver;
+import io.paceline.validation.RequiredLibraries;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -52,7 +53,9 @@ public final class MdnsBridge implements AutoCloseable {
       ServiceCatalog catalog,
       ServiceRegistry registry,
       Consumer<Set<String>> incomplete) {
-    DnsLibraries.requireForMulticast();
+    RequiredLibraries.of("multicast DNS")
+        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
+        .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
     requireNonNull(node, "node");
     requireNonNull(catalog, "catalog");
     requireNonNull(registry, "registry");

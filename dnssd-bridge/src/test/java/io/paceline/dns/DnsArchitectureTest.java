@@ -15,8 +15,7 @@ final class DnsArchitectureTest {
   static final ArchRule onlyBrowsingUsesJmdns =
       noClasses()
           .that()
-          .haveNameNotMatching(
-              ".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter|DnsLibraries)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.jmdns..");

@@ -41,6 +41,7 @@ import io.paceline.gossip.wan.Wan;
 import io.paceline.gossip.wan.node.NodeWan;
 import io.paceline.gossip.wan.node.WanMetrics;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.RequiredLibraries;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -182,7 +183,10 @@ public final class GossipNode implements AutoCloseable {
    * #startGossip}. In between, a process can start other servers that may fail.
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
-    GossipLibraries.require();
+    RequiredLibraries.of("gossip")
+        .requireNetty()
+        .requireEpoll()
+        .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
     config.requireReachableSeeds();
     NodeStore store = NodeStore.open(config.name(), config.dataDirectory());
     try {

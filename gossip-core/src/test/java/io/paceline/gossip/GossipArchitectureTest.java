@@ -58,8 +58,6 @@ final class GossipArchitectureTest {
           .that()
           .resideOutsideOfPackages(
               "io.paceline.gossip.transport", "io.paceline.gossip.wan.transport")
-          .and()
-          .doNotBelongToAnyOf(GossipLibraries.class)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");

@@ -5,6 +5,7 @@ import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.validation.RequiredLibraries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,7 +69,18 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Creates the client without connecting. */
   public static ServerGroup of(ConsulConfig config) {
-    ConsulLibraries.require();
+    RequiredLibraries.of("the Consul client")
+        .require(
+            "org.apache.httpcomponents.core5", "httpcore5", "org.apache.hc.core5.http.HttpRequest")
+        .require(
+            "org.apache.httpcomponents.client5",
+            "httpclient5",
+            "org.apache.hc.client5.http.classic.HttpClient")
+        .require("com.google.code.gson", "gson", "com.google.gson.JsonElement")
+        .require(
+            "com.github.ben-manes.caffeine",
+            "caffeine",
+            "com.github.benmanes.caffeine.cache.Cache");
     return new ServerGroup(config, new HttpTransport(config), System::nanoTime, new Random());
   }
 

@@ -8,6 +8,7 @@ import io.paceline.catalog.local.Prober;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.validation.RequiredLibraries;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,10 @@ public final class NettyProber implements Prober {
 
   NettyProber(
       String nodeName, Predicate<? super InetAddress> reachable, TargetResolver.Lookup lookup) {
-    ProbeLibraries.require();
+    RequiredLibraries.of("health checking")
+        .requireNetty()
+        .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
+        .require("io.netty", "netty-codec-http2", "io.netty.handler.codec.http2.Http2Frame");
     String name = "paceline-" + nodeName + "-probes";
     this.loopThread = new OwnedThreads(work -> new FastThreadLocalThread(work, name));
     this.resolver = new TargetResolver(name + "-resolver", reachable, lookup);
