@@ -8,7 +8,6 @@ import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 
 /** The configuration of an engine. Immutable. */
 @AutoValue
@@ -61,9 +60,6 @@ public abstract class EngineConfig {
   /** The wall clock at the start; it only limits forged Lamport times. */
   public abstract Instant startTime();
 
-  /** Members known to the whole cluster from the start; only for large simulations. */
-  public abstract Optional<PreloadedMembers> preloaded();
-
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
@@ -78,8 +74,6 @@ public abstract class EngineConfig {
     public abstract Builder lastEpoch(long value);
 
     public abstract Builder startTime(Instant value);
-
-    public abstract Builder preloaded(PreloadedMembers value);
 
     public abstract EngineConfig build();
 

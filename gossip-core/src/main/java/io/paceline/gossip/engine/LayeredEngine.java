@@ -62,6 +62,7 @@ public final class LayeredEngine implements GossipEngine {
   private final EngineConfig config;
   private final RandomGenerator random;
   private final Outbox out;
+  private final @Nullable PreloadedMembers preloaded;
 
   private final SwimProtocol swim;
   private final SerfProtocol serf;
@@ -94,6 +95,17 @@ public final class LayeredEngine implements GossipEngine {
       RandomGenerator random,
       @Nullable KeyManager keys,
       Outbox out) {
+    this(config, sizer, random, keys, out, null);
+  }
+
+  LayeredEngine(
+      EngineConfig config,
+      MessageSizer sizer,
+      RandomGenerator random,
+      @Nullable KeyManager keys,
+      Outbox out,
+      @Nullable PreloadedMembers preloaded) {
+    this.preloaded = preloaded;
     this.config = config;
     this.random = random;
     this.out = out;
@@ -139,11 +151,8 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void start(long nowNanos) {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
-    PreloadedMembers preloaded = config.preloaded().orElse(null);
     if (preloaded != null) {
-      swim.preload(preloaded.swim(), preloaded.ring());
-      serf.preload(preloaded.serf());
-      catalog.preload(nowNanos, preloaded.catalog());
+      preloaded.loadInto(nowNanos, swim, serf, catalog);
     }
     serf.start(nowNanos, config.startTime());
     freshness.start(nowNanos);

@@ -79,14 +79,12 @@ final class DialingEngine implements Outbox {
             .toList();
     known.forEach(member -> up.put(member.address(), member.name()));
     engine =
-        new LayeredEngine(
-            EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan())
-                .preloaded(PreloadedMembers.of(known))
-                .build(),
-            new Sizer(),
-            new SplittableRandom(seed),
-            null,
-            this);
+        new PreloadedMembers(known)
+            .newEngine(
+                EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan()).build(),
+                new Sizer(),
+                new SplittableRandom(seed),
+                this);
     engine.start(nowNanos);
   }
 

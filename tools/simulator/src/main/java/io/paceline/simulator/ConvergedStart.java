@@ -38,7 +38,8 @@ public final class ConvergedStart implements Engines {
     for (int i = 0; i < nodes; i++) {
       simulation.addNode("n" + i);
     }
-    members = PreloadedMembers.of(simulation.nodes().stream().map(ConvergedStart::member).toList());
+    members =
+        new PreloadedMembers(simulation.nodes().stream().map(ConvergedStart::member).toList());
     simulation.nodes().forEach(node -> node.start(List.of()));
     members = null;
   }
@@ -51,10 +52,10 @@ public final class ConvergedStart implements Engines {
   @Override
   public GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
-    EngineConfig.Builder config = Engines.config(simulation, node, lastEpoch);
-    if (members != null) {
-      config.preloaded(members);
+    if (members == null) {
+      return Engines.production(simulation, node, lastEpoch, random, outbox);
     }
-    return Engines.layered(simulation, config.build(), random, outbox);
+    EngineConfig config = Engines.config(simulation, node, lastEpoch).build();
+    return members.newEngine(config, new Sizer(simulation.network().wire()), random, outbox);
   }
 }
