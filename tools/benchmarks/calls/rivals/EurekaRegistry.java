@@ -10,6 +10,6 @@ import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
 public class EurekaRegistry {
   public static void main(String[] args) {
     SpringApplication.run(EurekaRegistry.class, args);
-    System.out.println("ready");
+    System.out.println("ready for calls");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.MarkdownPage;
@@ -32,11 +33,11 @@ class ResolvedTlsInteropTest {
       host.connect(client, "eth0");
       host.ip("address add 10.0.0.1/24 dev eth0");
       client.ip("address add 10.0.0.2/24 dev eth0");
-      IsolatedHost.Program server =
+      ChildProcess server =
           host.start(
                   IsolatedHost.java(
                       Server.class, files.certificate().toString(), files.key().toString()))
-              .await("listening");
+              .awaitOutput("listening");
       SystemdResolved resolved =
           SystemdResolved.start(
               client,
@@ -48,8 +49,8 @@ class ResolvedTlsInteropTest {
           .contains("10.0.0.5", "encrypted transport: yes");
       assertThat(resolved.resolvectl("query", "--type=SRV", "_web._tcp.service.consul"))
           .contains("8081 n1.node.dc1.consul");
-      server.process().getOutputStream().close();
-      server.await("handshakes: 1.");
+      server.closeInput();
+      server.awaitOutput("handshakes: 1.");
     }
   }
 

@@ -3,8 +3,8 @@ package io.paceline.dns.mdns;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.IsolatedHost.Program;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +18,16 @@ final class AvahiLink implements AutoCloseable {
   static final String PEER_HOST = "paceline-peer.local";
 
   private static final String AVAHI_CONFIG =
-      "[server]\nhost-name=%s\nuse-ipv6=yes\nallow-interfaces=eth0\n[publish]\npublish-aaaa-on-ipv4=no\n";
+      "[server]\n"
+          + "host-name=%s\n"
+          + "use-ipv6=yes\n"
+          + "allow-interfaces=eth0\n"
+          + "[publish]\n"
+          + "publish-aaaa-on-ipv4=no\n";
 
   final IsolatedHost peerHost = new IsolatedHost();
   final IsolatedHost avahiHost = new IsolatedHost();
-  private @Nullable Program avahi;
+  private @Nullable ChildProcess avahi;
   private @Nullable Process peer;
 
   AvahiLink() throws IOException {}
@@ -45,17 +50,17 @@ final class AvahiLink implements AutoCloseable {
     avahiHost.ip("address add fd99::2/64 dev eth0");
   }
 
-  static Program startAvahi(IsolatedHost host, String hostName) throws IOException {
+  static ChildProcess startAvahi(IsolatedHost host, String hostName) throws IOException {
     host.startBus();
     String config = host.write("avahi.conf", AVAHI_CONFIG.formatted(hostName));
     String daemon = RealProgram.AVAHI.path().toString();
     return host.start(daemon, "-f", config, "--no-drop-root", "--no-chroot", "--no-rlimits")
-        .await("Server startup complete");
+        .awaitOutput("Server startup complete");
   }
 
   /** Kills Avahi, so that it sends no goodbye, and starts it with an empty cache. */
-  Program restartAvahi(String hostName) throws IOException {
-    requireNonNull(avahi).process().destroyForcibly().onExit().join();
+  ChildProcess restartAvahi(String hostName) throws IOException {
+    requireNonNull(avahi).kill();
     avahi = startAvahi(avahiHost, hostName);
     return avahi;
   }

@@ -5,9 +5,9 @@ import static io.paceline.dns.mdns.AvahiLink.PEER_HOST;
 import static io.paceline.dns.mdns.AvahiLink.avahi;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.IsolatedHost.Program;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.SystemdResolved;
@@ -76,15 +76,15 @@ class AvahiTest {
     return output.lines().filter(line -> line.startsWith("=")).map(line -> line.split(";", -1));
   }
 
-  private Program watch(String type) throws IOException {
+  private ChildProcess watch(String type) throws IOException {
     return link.avahiHost.start(avahi("browse", "-prk", type));
   }
 
-  private Program publishAtAvahi(String name, String type, int port, String text)
+  private ChildProcess publishAtAvahi(String name, String type, int port, String text)
       throws IOException {
     return link.avahiHost
         .start(avahi("publish", "-s", name, type, "" + port, text))
-        .await("Established");
+        .awaitOutput("Established");
   }
 
   private void awaitAddress(String family, String host, String address) {
@@ -133,11 +133,11 @@ class AvahiTest {
   @Order(3)
   void a_new_port_replaces_the_old_one_and_a_goodbye_removes_the_instance() throws IOException {
     link.command("register", "Moving", "1001");
-    Program browse = watch("_web._tcp").await(";1001;");
+    ChildProcess browse = watch("_web._tcp").awaitOutput(";1001;");
     link.command("register", "Moving", "1002");
     awaitResolved("_web._tcp", "Moving " + PEER_HOST + " 1002");
     link.command("deregister", "Moving");
-    browse.await("-;eth0;IPv4;Moving;").await("-;eth0;IPv6;Moving;").process().destroy();
+    browse.awaitOutput("-;eth0;IPv4;Moving;").awaitOutput("-;eth0;IPv6;Moving;").terminate();
   }
 
   @Test
@@ -145,18 +145,19 @@ class AvahiTest {
   void instance_at_another_address_is_published_until_it_ends_and_is_not_imported()
       throws IOException {
     link.command("register-elsewhere", "Orders", "5432");
-    Program browse = watch("_db._tcp").await("paceline-addr-0a4d0009.local;10.77.0.9;5432;");
+    ChildProcess browse =
+        watch("_db._tcp").awaitOutput("paceline-addr-0a4d0009.local;10.77.0.9;5432;");
     link.command("deregister", "Orders");
-    browse.await("-;eth0;IPv4;Orders;").process().destroy();
+    browse.awaitOutput("-;eth0;IPv4;Orders;").terminate();
     assertThat(link.command("status")).contains("imported=[]");
   }
 
   @Test
   @Order(5)
   void the_later_claim_of_an_instance_name_is_renamed_in_both_directions() throws IOException {
-    Program taken = publishAtAvahi("Taken", "_web._tcp", 1, "a=b");
+    ChildProcess taken = publishAtAvahi("Taken", "_web._tcp", 1, "a=b");
     link.command("register", "Taken", "2");
-    Program shop = publishAtAvahi("Shop", "_web._tcp", 4, "a=b");
+    ChildProcess shop = publishAtAvahi("Shop", "_web._tcp", 4, "a=b");
     awaitResolved(
         "_web._tcp",
         "Taken avahihost.local 1",
@@ -164,8 +165,8 @@ class AvahiTest {
         "Shop " + PEER_HOST + " 8080",
         "Shop\\032\\0352 avahihost.local 4");
     assertThat(link.command("status")).contains("Taken (2)");
-    taken.process().destroy();
-    shop.process().destroy();
+    taken.terminate();
+    shop.terminate();
   }
 
   @Test
@@ -215,10 +216,10 @@ class AvahiTest {
   @Test
   @Order(8)
   void avahi_on_the_same_host_shares_the_port() throws IOException {
-    Program beside = AvahiLink.startAvahi(link.peerHost, "beside");
-    link.peerHost.start(avahi("browse", "-prk", "_web._tcp")).await(";8080;").process().destroy();
+    ChildProcess beside = AvahiLink.startAvahi(link.peerHost, "beside");
+    link.peerHost.start(avahi("browse", "-prk", "_web._tcp")).awaitOutput(";8080;").terminate();
     awaitAddress("-4", "beside.local", PEER);
-    beside.process().destroy();
+    beside.terminate();
   }
 
   @Test
@@ -244,13 +245,13 @@ class AvahiTest {
     publishAtAvahi("Häuser Printer", "_ipp._tcp", 1, "rp=x");
     eventually(() -> assertThat(link.command("instances", "ipp")).contains("10.99.0.2:1"));
     link.restartAvahi("avahihost");
-    Program printer = publishAtAvahi("Häuser Printer", "_ipp._tcp", 2, "rp=y");
+    ChildProcess printer = publishAtAvahi("Häuser Printer", "_ipp._tcp", 2, "rp=y");
     awaitResolved("_web._tcp", "Shop " + PEER_HOST + " 8080");
     eventually(
         () ->
             assertThat(link.command("instances", "ipp"))
                 .isEqualTo("[Häuser Printer._ipp._tcp.local 10.99.0.2:2 y]"));
-    printer.process().destroy();
+    printer.terminate();
     eventually(() -> assertThat(link.command("instances", "ipp")).isEqualTo("[]"));
   }
 
@@ -267,9 +268,9 @@ class AvahiTest {
   @Test
   @Order(12)
   void a_closed_bridge_says_goodbye_and_leaves_no_thread() throws IOException {
-    Program browse = watch("_web._tcp").await("+;eth0;IPv4;Shop;");
+    ChildProcess browse = watch("_web._tcp").awaitOutput("+;eth0;IPv4;Shop;");
     link.command("close");
-    browse.await("-;eth0;IPv4;Shop;").process().destroy();
+    browse.awaitOutput("-;eth0;IPv4;Shop;").terminate();
     eventually(() -> assertThat(link.command("threads")).isEqualTo("[]"));
   }
 
@@ -291,7 +292,7 @@ class AvahiTest {
     link.restartAvahi("paceline-peer");
     link.command("start");
     awaitResolved("_web._tcp", "Shop paceline-peer-2.local 8080");
-    link.restartAvahi("paceline-peer-2").await("Host name is paceline-peer-3.local");
+    link.restartAvahi("paceline-peer-2").awaitOutput("Host name is paceline-peer-3.local");
     assertThat(link.command("status")).contains("paceline-peer-2.local");
   }
 }

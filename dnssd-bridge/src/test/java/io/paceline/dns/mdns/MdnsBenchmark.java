@@ -2,7 +2,7 @@ package io.paceline.dns.mdns;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.testing.IsolatedHost.Program;
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -85,8 +85,8 @@ final class MdnsBenchmark {
     flood(link, "small-edns", 1, "a query with an EDNS size of 30");
   }
 
-  private Program coldStart(AvahiLink link) throws IOException {
-    Program browse = link.avahiHost.start(AvahiLink.avahi("browse", "-prk", "_web._tcp"));
+  private ChildProcess coldStart(AvahiLink link) throws IOException {
+    ChildProcess browse = link.avahiHost.start(AvahiLink.avahi("browse", "-prk", "_web._tcp"));
     link.command("heap"); // waits for the JVM
     long start = System.nanoTime();
     link.command("start");
@@ -97,7 +97,7 @@ final class MdnsBenchmark {
   }
 
   private void measureTimes(AvahiLink link) throws IOException {
-    Program browse = coldStart(link);
+    ChildProcess browse = coldStart(link);
     for (String name : List.of("a", "b")) {
       long start = System.nanoTime();
       link.command("register", name, "80");
@@ -109,8 +109,8 @@ final class MdnsBenchmark {
     await("removed after a deregistration, ms", start, browse, "-;eth0;IPv4;a;");
   }
 
-  private void await(String row, long startNanos, Program browse, String line) {
-    browse.await(line);
+  private void await(String row, long startNanos, ChildProcess browse, String line) {
+    browse.awaitOutput(line);
     add(row, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
   }
 

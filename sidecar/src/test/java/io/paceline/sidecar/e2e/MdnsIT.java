@@ -2,6 +2,7 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
@@ -26,8 +27,7 @@ class MdnsIT {
           "exec \"$0\" -XX:TieredStopAtLevel=1 -jar \"$1\" agent --node a --service-dir"
               + " /run/services --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web"
               + " --mdns-browse _ipp._tcp";
-      IsolatedHost.Program agent =
-          host.start("sh", "-c", command, java, PacelineJar.path().toString());
+      ChildProcess agent = host.start("sh", "-c", command, java, PacelineJar.path().toString());
 
       String dig = RealProgram.DIG.path().toString();
       Awaitility.await()

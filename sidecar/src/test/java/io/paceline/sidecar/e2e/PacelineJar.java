@@ -1,5 +1,6 @@
 package io.paceline.sidecar.e2e;
 
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -54,9 +55,7 @@ final class PacelineJar {
 
   /** The command that starts a jar in a short-lived JVM. */
   static List<String> byJava(Path jar, String... jvmOptions) {
-    List<String> command =
-        new ArrayList<>(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of(jvmOptions));
+    List<String> command = ChildProcess.java(jvmOptions);
     command.addAll(List.of("-jar", jar.toString()));
     return command;
   }

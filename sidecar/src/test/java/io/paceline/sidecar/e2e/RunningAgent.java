@@ -1,21 +1,16 @@
 package io.paceline.sidecar.e2e;
 
-import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.MalformedURLException;
 import java.net.URI;
-import java.net.URL;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,20 +18,17 @@ import java.util.regex.Pattern;
  * An agent in a separate process, by default on free loopback ports. Closing it stops the process.
  */
 final class RunningAgent implements AutoCloseable {
-  private static final Duration UP_MAX = Duration.ofSeconds(60);
   private static final Pattern BANNER =
       Pattern.compile(
           "(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+)(?:, WAN (?<wan>\\S+))?\\R");
 
   private final String name;
-  private final Process process;
-  private final Path log;
+  private final ChildProcess process;
   private final Matcher banner;
 
-  private RunningAgent(String name, Process process, Path log, Matcher banner) {
+  private RunningAgent(String name, ChildProcess process, Matcher banner) {
     this.name = name;
     this.process = process;
-    this.log = log;
     this.banner = banner;
   }
 
@@ -61,42 +53,40 @@ final class RunningAgent implements AutoCloseable {
     Path out = directory.resolve(name + ".out");
     Path log = directory.resolve(name + ".log");
     try {
-      Process process =
-          PacelineJar.process(words)
-              .redirectOutput(out.toFile())
-              .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .start();
-      return new RunningAgent(name, process, log, awaitBanner(process, out, log));
+      ChildProcess process =
+          ChildProcess.start(PacelineJar.process(words).redirectOutput(out.toFile()), log);
+      return new RunningAgent(name, process, awaitBanner(process, out));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Matcher awaitBanner(Process process, Path out, Path log) throws IOException {
+  private static Matcher awaitBanner(ChildProcess process, Path out) {
+    Matcher banner = BANNER.matcher("");
+    // Warnings of the JVM may come before the banner.
+    awaitOrKill(process, "the agent's start", () -> banner.reset(PacelineJar.text(out)).find());
+    return banner;
+  }
+
+  /** The caller has no agent to close yet, so a wait that fails must end the process. */
+  private static void awaitOrKill(
+      ChildProcess process, String what, ChildProcess.Condition condition) {
     try {
-      return await()
-          .pollInterval(Duration.ofMillis(20))
-          .failFast("the agent ended", () -> !process.isAlive())
-          .until(
-              () -> BANNER.matcher(PacelineJar.text(out)), Matcher::find); // after any JVM warnings
+      process.await(what, condition);
     } catch (RuntimeException e) {
-      process.destroyForcibly();
-      throw new AssertionError("no agent; its log: " + PacelineJar.text(log), e);
+      process.kill();
+      throw e;
     }
   }
 
   /** Waits until the agent has the catalog of its cluster; before that, lookups may fail. */
   RunningAgent awaitReady() {
-    try {
-      URL readyz = URI.create("http://" + http() + "/readyz").toURL();
-      await()
-          .pollInterval(Duration.ofMillis(20))
-          .until(() -> ((HttpURLConnection) readyz.openConnection()).getResponseCode() == 200);
-      return this;
-    } catch (MalformedURLException | RuntimeException e) {
-      process.destroyForcibly();
-      throw new AssertionError(name + " is not ready; its log: " + log(), e);
-    }
+    URI readyz = URI.create("http://" + http() + "/readyz");
+    awaitOrKill(
+        process,
+        "/readyz",
+        () -> ((HttpURLConnection) readyz.toURL().openConnection()).getResponseCode() == 200);
+    return this;
   }
 
   String name() {
@@ -126,11 +116,7 @@ final class RunningAgent implements AutoCloseable {
 
   /** What it logged so far. */
   String log() {
-    try {
-      return Files.exists(log) ? PacelineJar.text(log) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return process.output();
   }
 
   /** Runs a command of the tool against this agent. */
@@ -142,26 +128,17 @@ final class RunningAgent implements AutoCloseable {
 
   /** Sends SIGKILL, so the agent cannot leave. */
   void kill() {
-    process.destroyForcibly();
-    awaitEnd();
+    process.kill();
   }
 
   /** SIGTERM. */
   void terminate() {
-    process.destroy();
+    process.terminate();
   }
 
   /** The exit status, once it has ended. */
   int awaitEnd() {
-    try {
-      if (!process.waitFor(UP_MAX.toSeconds(), TimeUnit.SECONDS)) {
-        throw new AssertionError(name + " did not end");
-      }
-      return process.exitValue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    }
+    return process.awaitExit();
   }
 
   /** Waits for the end, because Windows cannot delete the files of a running process. */

@@ -1,24 +1,24 @@
 package io.paceline.testing;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * A host made of a network and a mount namespace. It has a loopback interface and an empty {@code
  * /run}, so that system daemons can use their default ports, sockets and PID files. Needs root.
- * Closing it ends its processes, and with them the namespaces. Not thread-safe.
+ * Closing it ends its processes, and with them the namespaces. Thread-safe.
  */
 public final class IsolatedHost implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
   private static final String SETUP =
       "mount -t tmpfs -o mode=755 tmpfs /run && \"$0\" link set lo up && echo ready && exec cat";
 
@@ -32,30 +32,16 @@ public final class IsolatedHost implements AutoCloseable {
       </busconfig>
       """;
 
-  /** A program that was started on a host, and the file that collects its output. */
-  public record Program(Process process, Path log) {
-    /** What it has printed so far. */
-    public String output() throws IOException {
-      return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
-    }
-
-    /** Waits until it has printed a text. */
-    public Program await(String text) {
-      Awaitility.await()
-          .atMost(TIMEOUT)
-          .pollInterval(Duration.ofMillis(20))
-          .untilAsserted(() -> assertThat(output()).contains(text));
-      return this;
-    }
-  }
-
   /** Keeps the namespaces alive. */
   private final Process anchor;
 
-  private final List<Process> started = new ArrayList<>();
+  /** One action for each process that was started, which kills it. */
+  private final Queue<Runnable> kills = new ConcurrentLinkedQueue<>();
+
+  private final AtomicInteger logs = new AtomicInteger();
   private boolean hasBus;
 
-  /** Creates the host, or ends the calling test if this machine cannot. */
+  /** Creates the host, or fails if this machine cannot. */
   public IsolatedHost() throws IOException {
     String unshare = RealProgram.UNSHARE.path().toString();
     String ip = RealProgram.IP.path().toString();
@@ -64,15 +50,15 @@ public final class IsolatedHost implements AutoCloseable {
             .redirectErrorStream(true)
             .start();
     String line = anchor.inputReader(StandardCharsets.UTF_8).readLine();
-    assertThat(line).as("creating namespaces needs root").isEqualTo("ready");
+    if (!"ready".equals(line)) {
+      throw new IOException("creating namespaces needs root: " + line);
+    }
   }
 
   /** The command that runs a class of this JVM's class path in a small JVM. */
   public static String[] java(Class<?> main, String... arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
-        new ArrayList<>(List.of(java, "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        ChildProcess.java("-Xmx64m", "-cp", System.getProperty("java.class.path"), main.getName());
     command.addAll(List.of(arguments));
     return command.toArray(String[]::new);
   }
@@ -115,59 +101,76 @@ public final class IsolatedHost implements AutoCloseable {
   }
 
   /** Starts this host's D-Bus system bus, unless it runs already. */
-  public void startBus() throws IOException {
+  public synchronized void startBus() throws IOException {
     if (!hasBus) {
       String config = "--config-file=" + write("dbus/bus.conf", BUS);
       start(RealProgram.DBUS.path().toString(), config, "--nofork", "--print-address")
-          .await("guid=");
+          .awaitOutput("guid=");
       hasBus = true;
     }
   }
 
   /** Runs a program to its end and returns its output, whatever its exit code. */
   public String run(String... command) throws IOException {
-    return finish(command).output();
+    ChildProcess program = start(command);
+    program.awaitExit();
+    return program.output();
   }
 
   /** Runs a program that must succeed. */
   public void check(String... command) throws IOException {
-    Program program = finish(command);
-    assertThat(program.process().exitValue())
-        .as("%s: %s", List.of(command), program.output())
-        .isZero();
+    ChildProcess program = start(command);
+    if (program.awaitExit() != 0) {
+      throw new IOException(String.join(" ", command) + " failed: " + program.output());
+    }
   }
 
-  private Program finish(String... command) throws IOException {
-    Program program = start(command);
-    assertThat(program.process().onExit()).as("%s", List.of(command)).succeedsWithin(TIMEOUT);
+  /** Starts a program in the background. Its log is removed with the host. */
+  public ChildProcess start(String... command) throws IOException {
+    return start(List.of(command), runDirectory().resolve(logs.getAndIncrement() + ".log"));
+  }
+
+  /** Does on this host what {@link ChildProcess#start(ProcessBuilder, Path)} does. */
+  public ChildProcess start(List<String> command, Path log) throws IOException {
+    return own(ChildProcess.start(onHost(new ProcessBuilder(command)), log));
+  }
+
+  /** Does on this host what {@link ChildProcess#start(ProcessBuilder, Path, Predicate)} does. */
+  public ChildProcess start(List<String> command, Path log, Predicate<String> reader)
+      throws IOException {
+    return own(ChildProcess.start(onHost(new ProcessBuilder(command)), log, reader));
+  }
+
+  /** Starts a program with the caller's redirections, for a caller that talks to it by pipes. */
+  public Process start(ProcessBuilder builder) throws IOException {
+    Process process = onHost(builder).start();
+    CompletableFuture<Process> exit = process.onExit(); // later, another process may have its ID
+    kills.add(
+        () -> {
+          process.destroyForcibly();
+          exit.join();
+        });
+    return process;
+  }
+
+  private ChildProcess own(ChildProcess program) {
+    kills.add(program::kill);
     return program;
   }
 
-  /** Starts a program in the background. */
-  public Program start(String... command) throws IOException {
-    Path log = runDirectory().resolve(started.size() + ".log");
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    return new Program(start(builder.redirectOutput(log.toFile())), log);
-  }
-
-  /** Starts a program with the caller's redirections. Its working directory is the root. */
-  public Process start(ProcessBuilder builder) throws IOException {
+  /** Makes a command run on this host. Its working directory is the root. */
+  private ProcessBuilder onHost(ProcessBuilder builder) {
     String nsenter = RealProgram.UNSHARE.path().resolveSibling("nsenter").toString();
     List<String> command =
         new ArrayList<>(List.of(nsenter, "--target=" + anchor.pid(), "--net", "--mount"));
     command.addAll(builder.command());
     builder.environment().put("LC_ALL", "C.UTF-8");
-    Process process = builder.command(command).start();
-    started.add(process);
-    return process;
+    return builder.command(command);
   }
 
   @Override
   public void close() {
-    // onExit waits for a process id. After a process has ended, another one may have that id.
-    started.stream()
-        .filter(Process::isAlive)
-        .forEach(process -> process.destroyForcibly().onExit().join());
+    kills.forEach(Runnable::run);
     anchor.destroyForcibly().onExit().join();
   }
 }

@@ -7,18 +7,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A process of this machine on free ports of loopback. */
 final class ProcessHost implements ConsulHost {
   private static final int PORTS = 5;
 
-  private final Process process;
+  private final ChildProcess process;
   private final List<Integer> ports;
   private final Path directory;
 
-  private ProcessHost(Process process, List<Integer> ports, Path directory) {
+  private ProcessHost(ChildProcess process, List<Integer> ports, Path directory) {
     this.process = process;
     this.ports = ports;
     this.directory = directory;
@@ -44,11 +43,8 @@ final class ProcessHost implements ConsulHost {
     if (!words.contains("-dev")) {
       command.add("-data-dir=" + directory.resolve("data"));
     }
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
+    ChildProcess process =
+        ChildProcess.start(new ProcessBuilder(command), directory.resolve("log"));
     return new ProcessHost(process, ports, directory);
   }
 
@@ -64,40 +60,27 @@ final class ProcessHost implements ConsulHost {
 
   @Override
   public boolean isRunning() {
-    return process.isAlive();
+    return process.isRunning();
   }
 
   @Override
   public String log() {
-    try {
-      return Files.readString(directory.resolve("log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return process.output();
   }
 
   @Override
   public void pause() throws IOException {
-    signal("STOP");
+    process.signal("STOP");
   }
 
   @Override
   public void resume() throws IOException {
-    signal("CONT");
-  }
-
-  private void signal(String name) throws IOException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().onExit().join();
+    process.signal("CONT");
   }
 
   @Override
   public void kill() {
-    process.destroyForcibly();
-    try {
-      process.waitFor(10, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    process.kill();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.paceline.testing;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -92,9 +91,9 @@ public enum RealProgram {
 
   /** The program's path. If it is missing, the calling test fails. */
   public Path path() {
-    assertThat(Suite.INTEROP.isRunning() || Suite.EXTENDED.isRunning())
-        .as("a test that runs %s needs @Interop", command)
-        .isTrue();
+    if (!Suite.INTEROP.isRunning() && !Suite.EXTENDED.isRunning()) {
+      throw new AssertionError("a test that runs " + command + " needs @Interop");
+    }
     String named = System.getenv(variable);
     String problem =
         named != null

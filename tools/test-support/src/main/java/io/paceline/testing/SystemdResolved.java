@@ -44,7 +44,7 @@ public final class SystemdResolved {
     }
     host.write("systemd/resolved.conf.d/test.conf", "[Resolve]\nLLMNR=no\n" + settings + "\n");
     host.startBus();
-    IsolatedHost.Program daemon = host.start(command.toArray(String[]::new));
+    ChildProcess daemon = host.start(command.toArray(String[]::new));
     SystemdResolved resolved = new SystemdResolved(host);
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))

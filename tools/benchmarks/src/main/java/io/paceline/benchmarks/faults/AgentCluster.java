@@ -1,16 +1,19 @@
 package io.paceline.benchmarks.faults;
 
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of one kind of agent on a network of its own. One thread uses it. */
 final class AgentCluster implements AutoCloseable {
   private static final Duration SETTLE_MAX = Duration.ofSeconds(90);
+  private static final Duration LEAVE_MAX = Duration.ofSeconds(30);
   private static final int SEEDS = 2;
 
   private final AgentKind kind;
@@ -18,7 +21,8 @@ final class AgentCluster implements AutoCloseable {
   private final Network network;
   private final Path logs;
   private final MemberViews views = new MemberViews();
-  private final @Nullable AgentProcess[] agents;
+  private final @Nullable ChildProcess[] agents;
+  private final AtomicLongArray boundNanos;
   private final int[] generations;
 
   /**
@@ -30,7 +34,8 @@ final class AgentCluster implements AutoCloseable {
     this.profile = profile;
     this.network = network;
     this.logs = logs;
-    this.agents = new AgentProcess[size];
+    this.agents = new ChildProcess[size];
+    this.boundNanos = new AtomicLongArray(size);
     this.generations = new int[size];
   }
 
@@ -70,22 +75,44 @@ final class AgentCluster implements AutoCloseable {
     AgentKind.Launch launch =
         new AgentKind.Launch(
             name(member), network.address(member), seeds, profile, generations[member]++);
-    List<String> command = new ArrayList<>(network.prefix(member));
-    command.addAll(kind.command(launch));
+    List<String> command = new ArrayList<>(kind.command(launch));
     command.addAll(List.of(options));
     views.forget(name(member));
-    agents[member] =
-        AgentProcess.start(
-            name(member), command, kind.bound(), views, logs.resolve(name(member) + ".log"));
+    boundNanos.set(member, 0);
+    Path log = logs.resolve(name(member) + ".log");
+    agents[member] = network.host(member).start(command, log, line -> onOutput(member, line));
+  }
+
+  /** Runs on the thread that reads the agent's output. Every line also goes to the log. */
+  private boolean onOutput(int member, String line) {
+    long nowNanos = System.nanoTime();
+    if (line.contains(kind.bound())) {
+      boundNanos.compareAndSet(member, 0, nowNanos);
+    }
+    MemberEvent.read(nowNanos, name(member), line).ifPresent(views::add);
+    return false;
+  }
+
+  /** When the member's latest process could be reached, by {@link System#nanoTime}; else 0. */
+  long boundNanos(int member) {
+    return boundNanos.get(member);
+  }
+
+  /** Sends SIGTERM, by default a leave, and waits for the end. */
+  void terminate(int member) {
+    agent(member).terminate();
+    if (!agent(member).endsWithin(LEAVE_MAX)) {
+      agent(member).kill();
+    }
   }
 
   boolean isRunning(int member) {
-    AgentProcess agent = agents[member];
+    ChildProcess agent = agents[member];
     return agent != null && agent.isRunning();
   }
 
-  AgentProcess agent(int member) {
-    AgentProcess agent = agents[member];
+  ChildProcess agent(int member) {
+    ChildProcess agent = agents[member];
     if (agent == null) {
       throw new IllegalStateException(name(member) + " was not started");
     }
@@ -142,11 +169,6 @@ final class AgentCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (AgentProcess agent : agents) {
-      if (agent != null) {
-        agent.kill();
-      }
-    }
     network.close();
   }
 }

@@ -1,20 +1,22 @@
 package io.paceline.benchmarks.faults;
 
+import io.paceline.testing.RealProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The HTTP API of one member, called with {@code curl} in its network namespace. */
+/** The HTTP API of one member, called with {@code curl} on its host. */
 record AgentHttp(Network network, int member) {
   void put(String path, String body) throws IOException {
-    SystemCommand.run(curl(path, "-X", "PUT", "-d", body), "");
+    network.host(member).check(curl(path, "-X", "PUT", "-d", body));
   }
 
   /** Reads the changes of the catalog until the service has a passing instance. */
   void awaitPassing(String service) throws IOException {
     String path = "/v1/paceline/changes?topic=services&service=" + service;
-    Process changes = new ProcessBuilder(curl(path, "-N")).redirectErrorStream(true).start();
+    Process changes =
+        network.host(member).start(new ProcessBuilder(curl(path, "-N")).redirectErrorStream(true));
     try (BufferedReader lines = changes.inputReader()) {
       if (lines.lines().noneMatch(line -> line.contains("\"Status\":\"passing\""))) {
         throw new IOException(service + " is not passing at " + AgentCluster.name(member));
@@ -24,11 +26,11 @@ record AgentHttp(Network network, int member) {
     }
   }
 
-  private List<String> curl(String path, String... options) {
-    List<String> command = new ArrayList<>(network.prefix(member));
-    command.addAll(List.of("curl", "-sS", "--fail-with-body", "--max-time", "30"));
+  private static String[] curl(String path, String... options) {
+    List<String> command = new ArrayList<>(List.of(RealProgram.CURL.path().toString()));
+    command.addAll(List.of("-sS", "--fail-with-body", "--max-time", "30"));
     command.addAll(List.of(options));
     command.add("http://127.0.0.1:8500" + path);
-    return command;
+    return command.toArray(String[]::new);
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.faults;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +30,18 @@ record AgentKind(String label, List<String> program, String bound, boolean serf)
     List<String> program = new ArrayList<>();
     program.add(ProcessHandle.current().info().command().orElse("java"));
     program.addAll(JVM_FLAGS);
-    archive.ifPresent(file -> program.add("-XX:SharedArchiveFile=" + file));
-    program.addAll(List.of("-jar", jar, "agent"));
+    archive.ifPresent(file -> program.add("-XX:SharedArchiveFile=" + absolute(file)));
+    program.addAll(List.of("-jar", absolute(jar), "agent"));
     return new AgentKind("Paceline", program, "listening on", false);
   }
 
+  /** The working directory of an agent is the root. */
+  private static String absolute(String path) {
+    return Path.of(path).toAbsolutePath().toString();
+  }
+
   static AgentKind serf(String binary) {
-    return new AgentKind("serf", List.of(binary, "agent"), "Serf agent starting", true);
+    return new AgentKind("serf", List.of(absolute(binary), "agent"), "Serf agent starting", true);
   }
 
   /**

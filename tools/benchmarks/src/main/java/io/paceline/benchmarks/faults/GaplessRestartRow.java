@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.faults;
 
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -86,11 +87,11 @@ record GaplessRestartRow() implements Row {
   private static Duration restart(AgentCluster cluster, int owner, Path trial)
       throws IOException, InterruptedException {
     long signalledNanos = System.nanoTime();
-    cluster.agent(owner).terminate();
+    cluster.terminate(owner);
     start(cluster, owner, trial);
     // An observer that shows this service has replaced the records of the old process.
     register(cluster, owner, "restarted-" + owner);
-    return Duration.ofNanos(cluster.agent(owner).boundNanos() - signalledNanos);
+    return Duration.ofNanos(cluster.boundNanos(owner) - signalledNanos);
   }
 
   private static void start(AgentCluster cluster, int owner, Path trial)
@@ -149,15 +150,15 @@ record GaplessRestartRow() implements Row {
      * @param records a file for what {@code dig} prints
      */
     DnsProbe(Network network, int member, List<String> services, Path records) throws IOException {
-      List<String> command = new ArrayList<>(network.prefix(member));
-      command.addAll(
-          List.of("dig", "@127.0.0.1", "-p", "8600", "+noall", "+answer", "+tries=1", "-f", "-"));
+      String program = RealProgram.DIG.path().toString();
+      ProcessBuilder command =
+          new ProcessBuilder(
+              program, "@127.0.0.1", "-p", "8600", "+noall", "+answer", "+tries=1", "-f", "-");
       this.records = records;
       this.dig =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(records.toFile())
-              .start();
+          network
+              .host(member)
+              .start(command.redirectErrorStream(true).redirectOutput(records.toFile()));
       timer.scheduleAtFixedRate(() -> ask(services), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 

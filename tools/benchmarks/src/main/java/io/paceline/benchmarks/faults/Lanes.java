@@ -98,10 +98,8 @@ final class Lanes {
     try {
       String name = kind.label().toLowerCase(Locale.ROOT) + "-" + lane + "-" + number;
       Path logs = Files.createDirectories(options.logs().resolve(name));
-      String prefix = "plf" + ProcessHandle.current().pid() + kind.label().charAt(0) + lane;
       AgentCluster cluster =
-          new AgentCluster(
-              kind, options.profile, new Network(prefix, options.nodes), options.nodes, logs);
+          new AgentCluster(kind, options.profile, new Network(options.nodes), options.nodes, logs);
       boolean formed = false;
       try {
         formed = cluster.settle();

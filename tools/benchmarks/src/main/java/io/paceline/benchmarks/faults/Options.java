@@ -79,7 +79,7 @@ final class Options {
   }
 
   Path logs() {
-    return logs.orElse(Path.of(results + ".logs"));
+    return logs.orElse(Path.of(results + ".logs")).toAbsolutePath();
   }
 
   /** All trials in the order in which they should be begun. */

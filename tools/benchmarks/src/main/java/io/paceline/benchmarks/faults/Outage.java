@@ -63,7 +63,7 @@ record Outage(String name, boolean pauses, double loss) {
       TimeUnit.NANOSECONDS.sleep(GAP.toNanos());
       detections.onStopped(AgentCluster.name(victim), System.nanoTime());
       if (pauses) {
-        cluster.agent(victim).pause();
+        cluster.agent(victim).signal("STOP");
       } else {
         cluster.agent(victim).kill();
       }
@@ -71,7 +71,7 @@ record Outage(String name, boolean pauses, double loss) {
     await(cluster, detections, startNanos);
     Measured measured = new Measured(detections, wait.share());
     for (int victim = survivors; pauses && victim < cluster.size(); victim++) {
-      cluster.agent(victim).resume();
+      cluster.agent(victim).signal("CONT");
     }
     return measured;
   }

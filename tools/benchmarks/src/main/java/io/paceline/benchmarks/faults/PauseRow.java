@@ -54,11 +54,11 @@ record PauseRow(Duration pause, Verdict verdict) implements Row {
       throws IOException, InterruptedException {
     int victim = random.nextInt(cluster.size());
     long beganNanos = System.nanoTime();
-    cluster.agent(victim).pause();
+    cluster.agent(victim).signal("STOP");
     TimeUnit.NANOSECONDS.sleep(pause.toNanos());
     boolean failed = cluster.isFailedAtOthers(victim);
     long resumedNanos = System.nanoTime();
-    cluster.agent(victim).resume();
+    cluster.agent(victim).signal("CONT");
     TimeUnit.NANOSECONDS.sleep(AFTER.toNanos());
     boolean back = cluster.views().await(cluster::allSeeAll, PATIENCE);
     List<Integer> exempt = verdict == Verdict.NEVER_FAILED ? List.of() : List.of(victim);

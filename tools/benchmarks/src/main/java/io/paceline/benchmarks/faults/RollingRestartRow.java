@@ -37,7 +37,7 @@ record RollingRestartRow() implements Row {
     List<Duration> fromStart = new ArrayList<>();
     boolean visible = true;
     for (int member = 0; member < cluster.size(); member++) {
-      cluster.agent(member).terminate();
+      cluster.terminate(member);
       long startedNanos = System.nanoTime();
       cluster.start(member);
       Visibility seen = Visibility.of(cluster, member, startedNanos);

@@ -63,7 +63,7 @@ final class SimulatorComparison {
       throws IOException, InterruptedException {
     Map<Outage, List<Outage.Measured>> trials = new LinkedHashMap<>();
     Path logs = Files.createDirectories(options.logs().resolve(kind.label() + "-" + members));
-    Network network = new Network("plc" + ProcessHandle.current().pid(), members);
+    Network network = new Network(members);
     try (AgentCluster cluster = new AgentCluster(kind, "lan", network, members, logs)) {
       for (int trial = 1; trial <= options.trials(); trial++) {
         for (Outage outage : Outage.ALL) {

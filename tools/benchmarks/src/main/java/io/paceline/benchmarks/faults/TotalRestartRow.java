@@ -44,7 +44,7 @@ record TotalRestartRow() implements Row {
     long wholeNanos = System.nanoTime();
     long boundNanos = startedNanos;
     for (int member = 0; member < cluster.size(); member++) {
-      boundNanos += Math.max(0, cluster.agent(member).boundNanos() - boundNanos);
+      boundNanos += Math.max(0, cluster.boundNanos(member) - boundNanos);
     }
     Duration took = Duration.ofNanos(wholeNanos - startedNanos);
     int wrong = cluster.deathsSince(beganNanos, List.of());

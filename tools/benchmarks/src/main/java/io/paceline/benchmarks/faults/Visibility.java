@@ -44,7 +44,7 @@ final class Visibility {
 
   /** From when it can be reached, which does not count the start of its process. */
   List<Duration> sinceBound() {
-    return delays(cluster.agent(member).boundNanos());
+    return delays(cluster.boundNanos(member));
   }
 
   List<Duration> sinceStart() {

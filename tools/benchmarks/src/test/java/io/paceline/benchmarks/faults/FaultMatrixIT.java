@@ -2,9 +2,7 @@ package io.paceline.benchmarks.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +19,7 @@ class FaultMatrixIT {
 
   @Test
   void a_cluster_tolerates_a_cut_link_and_detects_a_crash_and_a_moved_member() throws Exception {
-    Network network = network(NODES);
+    Network network = new Network(NODES);
     try (AgentCluster cluster = new AgentCluster(sidecar(), "local", network, NODES, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       for (Row row :
@@ -40,9 +38,9 @@ class FaultMatrixIT {
   /** With WAN timing, so that the result does not depend on how fast this machine starts a JVM. */
   @Test
   void a_rolling_restart_leaves_no_dns_response_without_a_healthy_instance() throws Exception {
-    RealProgram.DIG.path();
     int nodes = GaplessRestartRow.OBSERVERS + 2;
-    try (AgentCluster cluster = new AgentCluster(sidecar(), "wan", network(nodes), nodes, logs)) {
+    try (AgentCluster cluster =
+        new AgentCluster(sidecar(), "wan", new Network(nodes), nodes, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       Outcome outcome = new GaplessRestartRow().run(cluster, new SplittableRandom(1));
       assertThat(outcome.asExpected()).as("%s", outcome).isTrue();
@@ -69,15 +67,5 @@ class FaultMatrixIT {
   private static void register(Network network, int member, String service) throws IOException {
     String body = "{\"Name\":\"" + service + "\",\"Port\":80}";
     new AgentHttp(network, member).put("/v1/agent/service/register", body);
-  }
-
-  private static Network network(int nodes) throws IOException {
-    RealProgram.IP.path();
-    RealProgram.IPTABLES.path();
-    RealProgram.CURL.path();
-    assertThat(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))
-        .as("network namespaces need root")
-        .isEqualTo(0);
-    return new Network("plft" + ProcessHandle.current().pid(), nodes);
   }
 }

@@ -8,7 +8,7 @@ import java.io.IOException;
  * between the datacenters. Thread-safe.
  */
 final class Lan {
-  private final IsolatedHost router; // shared by all, and guarded by itself
+  private final IsolatedHost router; // shared by all datacenters
   private final String datacenter;
   private final int number;
 
@@ -16,10 +16,10 @@ final class Lan {
     this.router = router;
     this.datacenter = datacenter;
     this.number = number;
-    ip("link add name " + datacenter + " up type bridge mcast_snooping 0");
+    router.ip("link add name " + datacenter + " up type bridge mcast_snooping 0");
     // By default a bridge takes the MAC address of a port, and changes it when that port is cut.
-    ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
-    ip("address add " + router() + "/16 dev " + datacenter);
+    router.ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
+    router.ip("address add " + router() + "/16 dev " + datacenter);
   }
 
   String datacenter() {
@@ -35,9 +35,7 @@ final class Lan {
   }
 
   void plugIn(IsolatedHost host, String link) throws IOException {
-    synchronized (router) {
-      router.connect(host, link);
-    }
+    router.connect(host, link);
     // Without its bridge, a port would otherwise answer for the router's address.
     set(link + "/arp_ignore", 1);
     set(link + "/forwarding", 0);
@@ -45,11 +43,11 @@ final class Lan {
   }
 
   void connect(String link) throws IOException {
-    ip("link set dev " + link + " master " + datacenter);
+    router.ip("link set dev " + link + " master " + datacenter);
   }
 
   void disconnect(String link) throws IOException {
-    ip("link set dev " + link + " nomaster");
+    router.ip("link set dev " + link + " nomaster");
   }
 
   /** Whether packets to other datacenters are forwarded, or silently dropped. */
@@ -59,19 +57,11 @@ final class Lan {
 
   /** Adds or deletes the rules by which the router silently drops the packets of an address. */
   void firewall(String verb, String address) throws IOException {
-    ip("rule " + verb + " from " + address + " blackhole");
-    ip("rule " + verb + " to " + address + " blackhole");
+    router.ip("rule " + verb + " from " + address + " blackhole");
+    router.ip("rule " + verb + " to " + address + " blackhole");
   }
 
   private void set(String setting, int value) throws IOException {
-    synchronized (router) {
-      router.check("sh", "-c", "echo " + value + " >/proc/sys/net/ipv4/conf/" + setting);
-    }
-  }
-
-  private void ip(String arguments) throws IOException {
-    synchronized (router) {
-      router.ip(arguments);
-    }
+    router.check("sh", "-c", "echo " + value + " >/proc/sys/net/ipv4/conf/" + setting);
   }
 }

@@ -11,10 +11,10 @@ import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.ProcessorWait;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host with one network interface, one small disk and one daemon. Each method that disturbs it
- * records the outage. One fault at a time may use it; {@link #inside} is thread-safe.
+ * An {@link IsolatedHost} with one network interface, one small disk and one daemon. Each method
+ * that disturbs it records the outage. One fault at a time may use it; {@link #inside} is
+ * thread-safe.
  */
 public final class Machine {
   static final String DISK = "/run/disk";
@@ -80,7 +81,7 @@ public final class Machine {
 
   private final AtomicInteger generation = new AtomicInteger(1);
   private @Nullable Daemon daemon;
-  private volatile @Nullable Process process; // null while it is meant to be down
+  private volatile @Nullable ChildProcess process; // null while it is meant to be down
 
   /**
    * @param number unique among all machines, 1 to 12
@@ -140,22 +141,21 @@ public final class Machine {
     // A shell's background job ignores SIGINT, and its children would inherit that.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
     command.addAll(program.command());
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    Process started = host.start(builder.redirectOutput(Redirect.appendTo(log.toFile())));
+    ChildProcess started = host.start(command, log);
     process = started;
-    started.onExit().thenAccept(this::onExit);
+    started.onExit().thenAccept(status -> onExit(started, status));
   }
 
-  private void onExit(Process ended) {
+  private void onExit(ChildProcess ended, int status) {
     if (ended.equals(process)) {
-      recorder.add(new Failed(recorder.nowMillis(), name, "exit code " + ended.exitValue()));
+      recorder.add(new Failed(recorder.nowMillis(), name, "exit code " + status));
     }
   }
 
   void awaitStart() throws IOException {
-    Process started = requireNonNull(process);
-    Retry.until(name + " starts", () -> !started.isAlive() || requireNonNull(daemon).responds());
-    if (!started.isAlive()) {
+    ChildProcess started = requireNonNull(process);
+    Retry.until(name + " starts", () -> !started.isRunning() || requireNonNull(daemon).responds());
+    if (!started.isRunning()) {
       throw new IOException(name + " could not start");
     }
   }
@@ -189,23 +189,19 @@ public final class Machine {
   }
 
   void end(String signal) throws IOException {
-    Process ending = requireNonNull(process);
+    ChildProcess ending = requireNonNull(process);
     process = null;
-    signal(ending, signal);
-    Retry.until(name + " ends after SIG" + signal, () -> !ending.isAlive());
+    ending.signal(signal);
+    Retry.until(name + " ends after SIG" + signal, () -> !ending.isRunning());
   }
 
   /** Freezes the daemon. */
   public void paused(Step meanwhile) throws IOException {
     OpenOutage paused = recorder.begin(name, Outage.Kind.PAUSED);
-    signal(requireNonNull(process), "STOP");
+    requireNonNull(process).signal("STOP");
     meanwhile.run();
-    signal(requireNonNull(process), "CONT");
+    requireNonNull(process).signal("CONT");
     paused.end();
-  }
-
-  private void signal(Process target, String signal) throws IOException {
-    shell("kill -" + signal + " " + target.pid());
   }
 
   /** Drops all its packets at the switch. Its interface stays up. */
@@ -284,11 +280,11 @@ public final class Machine {
   }
 
   private Path procFolder() throws IOException {
-    Process running = process;
+    ChildProcess running = process;
     if (running == null) {
       throw new IOException(name + " is down");
     }
-    return Path.of("/proc", Long.toString(running.pid()));
+    return running.procFolder();
   }
 
   private long count(String folder) throws IOException {

@@ -1,9 +1,8 @@
 package io.paceline.faults.testbed;
 
 import io.paceline.faults.history.Observer;
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A JVM with a Paceline member: an agent, or an application that embeds the library. */
@@ -21,10 +20,8 @@ interface MemberDaemon extends Machine.Daemon, Registrar, Lookup {
 
   /** The command of a small JVM that compiles little. */
   static List<String> java(String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData"));
+    List<String> command =
+        ChildProcess.java("-Xmx96m", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData");
     command.addAll(List.of(arguments));
     return command;
   }

@@ -3,6 +3,7 @@ package io.paceline.benchmarks.calls;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
 import io.paceline.benchmarks.calls.CallLog.Call;
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.calls;
 
+import io.paceline.testing.ChildProcess;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

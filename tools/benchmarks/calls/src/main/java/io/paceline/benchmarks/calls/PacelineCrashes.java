@@ -120,7 +120,7 @@ final class PacelineCrashes implements CrashTrial.Subject {
           });
     }
     for (ObservedMember started : victims) {
-      started.process().awaitReady();
+      started.process().awaitOutput(ProcessGroup.READY);
       if (victim == Victim.APPLICATION_BEHIND_AGENT) {
         agents.get(started.port() % agents.size()).registerWithCheck(started.port());
       }

@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.calls;
 
+import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,9 @@ import java.util.function.Predicate;
  * Starts the processes of one trial, with their logs in one directory, and kills them at its end.
  */
 final class ProcessGroup implements AutoCloseable {
+  /** What each of the benchmark's own programs prints when it has started. */
+  static final String READY = "ready for calls";
+
   /**
    * For every JVM, also the rivals'. Ten of them share two cores, so they neither verify classes
    * nor use the optimizing compiler. With a parallelism of 1, the JDK's HTTP client would start a
@@ -62,10 +66,11 @@ final class ProcessGroup implements AutoCloseable {
     return start(name, command, line -> false);
   }
 
-  /** See {@link ChildProcess#ChildProcess} for the reader. */
+  /** See {@link ChildProcess#start(ProcessBuilder, Path, Predicate)} for the reader. */
   ChildProcess start(String name, List<String> command, Predicate<String> reader)
       throws IOException {
-    ChildProcess process = new ChildProcess(command, file(name + ".log"), reader);
+    ChildProcess process =
+        ChildProcess.start(new ProcessBuilder(command), file(name + ".log"), reader);
     processes.add(process);
     return process;
   }

@@ -4,6 +4,7 @@ import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
 import io.paceline.benchmarks.calls.ObservedMember.PrintedView;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.paceline.benchmarks.calls.apps.FourClients;
 import io.paceline.benchmarks.calls.apps.GrpcStock;
 import io.paceline.benchmarks.calls.apps.PlainWebServer;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ final class RollingRestart {
     List<ServerProcess> orders = spring.startOrders(INSTANCES);
     int proxy = Ports.free();
     for (ServerProcess instance : stock) {
-      instance.process().awaitReady();
+      instance.process().awaitOutput(ProcessGroup.READY);
     }
     CallerProcess caller = spring.startCaller(FourClients.class, load(rate), "--proxy=" + proxy);
 
@@ -102,7 +103,7 @@ final class RollingRestart {
       ServerProcess plain = web.get(i);
       TrialAgent agent = agents.get(i);
       agent.awaitHttp();
-      plain.process().awaitReady();
+      plain.process().awaitOutput(ProcessGroup.READY);
       agent.registerWithCheck(plain.port());
       ports.addAll(List.of(order.port(), grpc.port(), plain.port()));
       rolling.turns.add(() -> rolling.restartEmbedded(order));
@@ -161,7 +162,7 @@ final class RollingRestart {
 
   private void restartEmbedded(ServerProcess instance) throws Exception {
     restart(instance.process());
-    instance.process().awaitReady();
+    instance.process().awaitOutput(ProcessGroup.READY);
     caller.awaitResponseFrom(instance.port());
   }
 
@@ -178,7 +179,7 @@ final class RollingRestart {
       throw drain.failure("could not drain");
     }
     restart(instance.process());
-    instance.process().awaitReady();
+    instance.process().awaitOutput(ProcessGroup.READY);
     agent.registerWithCheck(instance.port());
     caller.awaitResponseFrom(instance.port());
   }

@@ -67,7 +67,7 @@ final class SpringSetup {
             "--eureka.client.register-with-eureka=false",
             "--eureka.client.fetch-registry=false",
             common);
-    group.start("eureka", command).awaitReady();
+    group.start("eureka", command).awaitOutput(ProcessGroup.READY);
     return new SpringSetup(
         group,
         programs.classPath("eureka"),
@@ -121,7 +121,7 @@ final class SpringSetup {
   }
 
   void awaitRegistered(ServerProcess orders) throws Exception {
-    orders.process().awaitReady();
+    orders.process().awaitOutput(ProcessGroup.READY);
     orders.process().await("its registration", () -> registry.lists(orders.port()));
   }
 

@@ -2,6 +2,7 @@ package io.paceline.benchmarks.calls;
 
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -41,7 +41,7 @@ public final class GrpcStock {
             .start();
     member.register("stock", port);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(member, server)));
-    System.out.println("ready");
+    System.out.println("ready for calls");
     server.awaitTermination();
   }
 

@@ -26,6 +26,6 @@ public final class PlainWebServer {
           exchange.close();
         });
     server.start();
-    System.out.println("ready");
+    System.out.println("ready for calls");
   }
 }

@@ -31,6 +31,6 @@ public final class SpringOrders {
   /** The arguments are Spring's properties. */
   public static void main(String[] args) {
     SpringApplication.run(SpringOrders.class, args);
-    System.out.println("ready");
+    System.out.println("ready for calls");
   }
 }

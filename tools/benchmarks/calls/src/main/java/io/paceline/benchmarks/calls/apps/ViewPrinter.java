@@ -25,7 +25,7 @@ public final class ViewPrinter {
     Paceline member = (args.length > 2 ? builder.dns(Integer.parseInt(args[2])) : builder).start();
     member.register("web", port);
     member.catalog().watch("web", event -> print(member.catalog().lookup("web")));
-    System.out.println("ready");
+    System.out.println("ready for calls");
     Thread.currentThread().join();
   }
 

@@ -1,7 +1,7 @@
 /**
  * The programs that the benchmark starts, each in a process of its own. They are written as a user
- * would write them: default settings, no sleeps and no retries. Each prints {@code ready} when it
- * has started, and every server responds with its port.
+ * would write them: default settings, no sleeps and no retries. Each prints {@code ready for calls}
+ * when it has started, and every server responds with its port.
  */
 @NullMarked
 package io.paceline.benchmarks.calls.apps;

@@ -1,0 +1,256 @@
+package io.paceline.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A program that a test or a benchmark runs as a process, such as an agent, with a file that
+ * collects its output. A wait that fails throws an {@link IllegalStateException} that quotes the
+ * end of that file. Thread-safe, except for {@link #startAgain}.
+ */
+public final class ChildProcess {
+  /** Generous, because tests share their machine. */
+  private static final Duration WAIT_MAX = Duration.ofMinutes(3);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final int QUOTED_LINES = 50;
+
+  /** A condition that depends on the process. */
+  public interface Condition {
+    /** Returns whether the condition holds. An {@link IOException} counts as false. */
+    boolean holds() throws Exception;
+  }
+
+  /**
+   * One start of the program.
+   *
+   * @param logOffset the length of the output of earlier starts
+   * @param exit completes when the process has ended and all its output has been handled
+   */
+  private record Run(Process process, int logOffset, CompletableFuture<Integer> exit) {}
+
+  private final ProcessBuilder command;
+  private final Path log;
+  private final @Nullable Predicate<String> reader;
+  private volatile Run run;
+
+  private ChildProcess(ProcessBuilder command, Path log, @Nullable Predicate<String> reader)
+      throws IOException {
+    this.command = command;
+    this.log = log;
+    this.reader = reader;
+    this.run = launch();
+  }
+
+  /**
+   * Starts a program that appends to the log by itself. The log gets its standard error, and also
+   * its standard output unless the command redirects that.
+   */
+  public static ChildProcess start(ProcessBuilder command, Path log) throws IOException {
+    Redirect toLog = Redirect.appendTo(log.toFile());
+    if (command.redirectOutput().equals(Redirect.PIPE)) {
+      command.redirectErrorStream(true).redirectOutput(toLog);
+    }
+    return new ChildProcess(command.redirectError(toLog), log, null);
+  }
+
+  /**
+   * Starts a program whose output is read as it arrives, for measurements. The log gets a timestamp
+   * on each line, and notes of the starts and the signals.
+   *
+   * @param reader gets each line on another thread, and returns true to keep it out of the log
+   */
+  public static ChildProcess start(ProcessBuilder command, Path log, Predicate<String> reader)
+      throws IOException {
+    return new ChildProcess(command.redirectErrorStream(true), log, reader);
+  }
+
+  /** Returns the command of a JVM that uses little CPU time, as a list that may be extended. */
+  public static List<String> java(String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** Starts the same command again, after the process has ended. */
+  public void startAgain() throws IOException {
+    run = launch();
+  }
+
+  private Run launch() throws IOException {
+    note("started");
+    int logOffset = output().length();
+    Process process = command.start();
+    CompletableFuture<Integer> exit =
+        process.onExit().thenCombine(readOutput(process), (ended, unused) -> ended.exitValue());
+    return new Run(process, logOffset, exit);
+  }
+
+  private CompletableFuture<?> readOutput(Process process) {
+    if (reader == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.runAsync(
+        () -> read(process, reader),
+        task -> {
+          Thread thread = new Thread(task, log.getFileName().toString());
+          thread.setDaemon(true);
+          thread.start();
+        });
+  }
+
+  private void read(Process process, Predicate<String> consumed) {
+    try (BufferedReader lines = process.inputReader(UTF_8)) {
+      lines.lines().filter(consumed.negate()).forEach(this::note);
+    } catch (IOException | RuntimeException e) {
+      note("could not read the output: " + e);
+    }
+  }
+
+  private void note(String line) {
+    try {
+      if (reader != null) {
+        Files.writeString(log, Instant.now() + " | " + line + "\n", CREATE, APPEND);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the whole log, with the line endings of Unix. */
+  public String output() {
+    try {
+      return Files.exists(log)
+          ? new String(Files.readAllBytes(log), UTF_8).replace("\r\n", "\n")
+          : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the ID of the process. */
+  public long pid() {
+    return run.process.pid();
+  }
+
+  /** Returns the folder in which Linux describes the process. */
+  public Path procFolder() {
+    return Path.of("/proc", Long.toString(pid()));
+  }
+
+  /** Returns whether the process has not ended yet. */
+  public boolean isRunning() {
+    return run.process.isAlive();
+  }
+
+  /** Waits until the process has printed a text since its latest start, and returns this object. */
+  public ChildProcess awaitOutput(String text) {
+    await('"' + text + '"', () -> output().indexOf(text, run.logOffset) >= 0);
+    return this;
+  }
+
+  /** Waits until a condition holds. It fails at once if the process ends before that. */
+  public void await(String what, Condition condition) {
+    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    // The last output of a process may be what the condition waits for.
+    for (boolean ended = false; !holds(what, condition); ended = endsWithin(POLL_INTERVAL)) {
+      if (ended || System.nanoTime() - deadline > 0) {
+        throw failure((ended ? "ended" : "timed out") + " while waiting for " + what);
+      }
+    }
+  }
+
+  private static boolean holds(String what, Condition condition) {
+    try {
+      return condition.holds();
+    } catch (IOException e) {
+      return false;
+    } catch (Exception e) {
+      throw new IllegalStateException("could not wait for " + what, e);
+    }
+  }
+
+  /** Closes the standard input of the process. */
+  public void closeInput() throws IOException {
+    run.process.getOutputStream().close();
+  }
+
+  /** Sends SIGTERM, and does not wait. */
+  public void terminate() {
+    note("SIGTERM");
+    run.process.toHandle().destroy(); // Process.destroy would also close the output
+  }
+
+  /** Sends SIGKILL, and waits for the end, even if the calling thread is interrupted. */
+  public void kill() {
+    run.process.toHandle().destroyForcibly();
+    run.exit.join();
+  }
+
+  /** Sends any signal, such as {@code STOP}, and does not wait. */
+  public void signal(String name) throws IOException {
+    note("SIG" + name);
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
+    if (kill.onExit().join().exitValue() != 0) {
+      throw new IOException("could not send SIG" + name + " to the process of " + log);
+    }
+  }
+
+  /** Returns a future that completes with the exit status. */
+  public CompletableFuture<Integer> onExit() {
+    return run.exit.copy();
+  }
+
+  /** Waits for the end, and returns the exit status. */
+  public int awaitExit() {
+    if (!endsWithin(WAIT_MAX)) {
+      throw failure("did not end");
+    }
+    int status = run.exit.join();
+    note("ended with " + status);
+    return status;
+  }
+
+  /** Waits for the end, and returns whether it came in time. */
+  public boolean endsWithin(Duration timeout) {
+    try {
+      run.exit.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns an exception with the given message and the end of the log. */
+  public IllegalStateException failure(String message) {
+    List<String> lines = output().lines().toList();
+    List<String> last = lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size());
+    return new IllegalStateException(
+        message + "; the end of " + log + ":\n" + String.join("\n", last));
+  }
+}
