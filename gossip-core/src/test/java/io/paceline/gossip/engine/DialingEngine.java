@@ -16,17 +16,15 @@ import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -42,8 +40,6 @@ final class DialingEngine implements Outbox {
 
   /** One dial, at so many milliseconds after the start. */
   record Dial(long atMillis, PeerAddress to) {}
-
-  private record Later(long atNanos, int order, Runnable action) {}
 
   final List<Dial> dials = new ArrayList<>();
 
@@ -61,11 +57,9 @@ final class DialingEngine implements Outbox {
   final List<Long> lookups = new ArrayList<>();
 
   private final Set<PeerAddress> refusing = new HashSet<>();
-  private final Queue<Later> later =
-      new PriorityQueue<>(Comparator.comparingLong(Later::atNanos).thenComparingInt(Later::order));
   private final GossipEngine engine;
-  private long nowNanos;
-  private int laters;
+  private final VirtualTime time;
+  private int incomingStreams;
 
   DialingEngine(long seed) {
     this(seed, 0);
@@ -75,7 +69,7 @@ final class DialingEngine implements Outbox {
   DialingEngine(long seed, int members) {
     List<SwimMember> known =
         IntStream.range(0, members)
-            .mapToObj(i -> new SwimMember(node("m" + i, address(1, i)), nowNanos))
+            .mapToObj(i -> new SwimMember(node("m" + i, address(1, i)), 0))
             .toList();
     known.forEach(member -> up.put(member.address(), member.name()));
     engine =
@@ -85,7 +79,12 @@ final class DialingEngine implements Outbox {
                 new Sizer(),
                 new SplittableRandom(seed),
                 this);
-    engine.start(nowNanos);
+    time = new VirtualTime(0, engine::nextDeadline, this::onDeadline);
+    engine.start(time.now());
+  }
+
+  private void onDeadline() {
+    engine.onDeadline(time.now());
   }
 
   static PeerAddress address(int last) {
@@ -102,7 +101,7 @@ final class DialingEngine implements Outbox {
   }
 
   void command(Command command) {
-    engine.onCommand(nowNanos, command);
+    engine.onCommand(time.now(), command);
   }
 
   /** The host is reachable, but the port is not open yet. */
@@ -129,7 +128,7 @@ final class DialingEngine implements Outbox {
   /** The process there opens a push/pull, with the members that it shows. */
   void pushesFrom(PeerAddress address) {
     PushPull state = new PushPull(true, shown.getOrDefault(address, List.of()), Bytes.EMPTY);
-    engine.onStream(nowNanos, new StreamId(false, laters++), state);
+    engine.onStream(time.now(), new StreamId(false, incomingStreams++), state);
   }
 
   Freshness freshness() {
@@ -146,34 +145,15 @@ final class DialingEngine implements Outbox {
   }
 
   long nowMillis() {
-    return nowNanos / 1_000_000;
+    return time.now() / 1_000_000;
   }
 
   boolean knows(String name) {
     return engine.members().stream().anyMatch(member -> member.name().equals(name));
   }
 
-  void pass(Duration time) {
-    long end = nowNanos + time.toNanos();
-    while (true) {
-      Later next = later.peek();
-      long action = next == null ? Long.MAX_VALUE : next.atNanos;
-      long deadline = engine.nextDeadline();
-      if (Math.min(action, deadline) > end) {
-        nowNanos = end;
-        return;
-      }
-      nowNanos = Math.max(nowNanos, Math.min(action, deadline));
-      if (action <= deadline) {
-        later.remove().action.run();
-      } else {
-        engine.onDeadline(nowNanos);
-      }
-    }
-  }
-
-  private void after(Duration time, Runnable action) {
-    later.add(new Later(nowNanos + time.toNanos(), laters++, action));
+  void pass(Duration duration) {
+    time.runFor(duration);
   }
 
   // ---- Outbox ----
@@ -181,18 +161,18 @@ final class DialingEngine implements Outbox {
   @Override
   public void openStream(StreamId stream, PeerAddress to, Message first) {
     if (first instanceof Ping) {
-      pings.add(new Dial(nowNanos / 1_000_000, to));
+      pings.add(new Dial(nowMillis(), to));
       return;
     }
     if (first instanceof PushPull state && state.nodes().isEmpty()) {
       List<PushPullNode> nodes = up.containsKey(to) ? shown.get(to) : null;
-      after(
+      time.after(
           nodes == null ? HANGS : Duration.ofMillis(1),
           () -> {
             if (nodes == null) {
-              engine.onStreamClosed(nowNanos, stream, CloseReason.TIMED_OUT);
+              engine.onStreamClosed(time.now(), stream, CloseReason.TIMED_OUT);
             } else {
-              engine.onStream(nowNanos, stream, new PushPull(false, nodes, Bytes.EMPTY));
+              engine.onStream(time.now(), stream, new PushPull(false, nodes, Bytes.EMPTY));
             }
           });
       return;
@@ -200,26 +180,26 @@ final class DialingEngine implements Outbox {
     if (!(first instanceof PushPull state && state.join())) {
       return;
     }
-    dials.add(new Dial(nowNanos / 1_000_000, to));
+    dials.add(new Dial(nowMillis(), to));
     String name = up.get(to);
     if (name == null && refusing.contains(to)) {
-      after(
+      time.after(
           Duration.ofMillis(1),
-          () -> engine.onStreamClosed(nowNanos, stream, CloseReason.CONNECT_FAILED));
+          () -> engine.onStreamClosed(time.now(), stream, CloseReason.CONNECT_FAILED));
     } else if (name == null) {
-      after(HANGS, () -> engine.onStreamClosed(nowNanos, stream, CloseReason.TIMED_OUT));
+      time.after(HANGS, () -> engine.onStreamClosed(time.now(), stream, CloseReason.TIMED_OUT));
     } else {
       PushPull answer = new PushPull(true, shown.getOrDefault(to, List.of()), Bytes.EMPTY);
-      after(Duration.ofMillis(1), () -> engine.onStream(nowNanos, stream, answer));
+      time.after(Duration.ofMillis(1), () -> engine.onStream(time.now(), stream, answer));
     }
   }
 
   @Override
   public void resolve(String seed) {
     lookups.add(nowMillis());
-    after(
+    time.after(
         Duration.ofMillis(1),
-        () -> engine.onResolved(nowNanos, seed, dns.getOrDefault(seed, List.of())));
+        () -> engine.onResolved(time.now(), seed, dns.getOrDefault(seed, List.of())));
   }
 
   @Override
@@ -232,7 +212,7 @@ final class DialingEngine implements Outbox {
     for (Message part : parts) {
       if (part instanceof Ping ping && ping.node().equals(up.get(to))) {
         Ack ack = new Ack(ping.seqNo(), Bytes.EMPTY);
-        after(Duration.ofMillis(1), () -> engine.onPacket(nowNanos, to, List.of(ack)));
+        time.after(Duration.ofMillis(1), () -> engine.onPacket(time.now(), to, List.of(ack)));
       }
     }
   }

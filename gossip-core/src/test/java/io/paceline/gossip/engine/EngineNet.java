@@ -13,14 +13,15 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,27 +31,18 @@ import org.jspecify.annotations.Nullable;
  * one millisecond, as bytes: each node has its own keys and label. Seeds are resolved by node name.
  */
 final class EngineNet {
-  private static final long DELAY_NANOS = 1_000_000;
+  private static final Duration DELAY = Duration.ofMillis(1);
 
   /** A stream as its receiver knows it. */
   private record Incoming(Node opener, StreamId theirs) {}
 
-  private record Event(long atNanos, long sequence, Runnable action) {}
-
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(
-          (a, b) ->
-              a.atNanos != b.atNanos
-                  ? Long.compare(a.atNanos, b.atNanos)
-                  : Long.compare(a.sequence, b.sequence));
+  private final VirtualTime time = new VirtualTime(0, this::nextDeadline, this::runDeadlines);
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<String, Integer> places = new LinkedHashMap<>();
-  private long sequence;
-  private long nowNanos;
 
   private void later(Runnable action) {
-    events.add(new Event(nowNanos + DELAY_NANOS, sequence++, action));
+    time.after(DELAY, action);
   }
 
   Node start(String name, String... seeds) {
@@ -74,8 +66,8 @@ final class EngineNet {
   private Node start(String host, String name, WireOptions wire, String... seeds) {
     Node node = new Node(name, places.computeIfAbsent(host, n -> places.size() + 1), wire);
     nodes.put(host, node);
-    node.engine.start(nowNanos);
-    node.engine.onCommand(nowNanos, new Command.Join(List.of(seeds)));
+    node.engine.start(time.now());
+    node.engine.onCommand(time.now(), new Command.Join(List.of(seeds)));
     return node;
   }
 
@@ -85,51 +77,42 @@ final class EngineNet {
   }
 
   long nowNanos() {
-    return nowNanos;
+    return time.now();
   }
 
   /** Does something again and again, from now on. */
   void every(long periodNanos, Runnable action) {
-    events.add(
-        new Event(
-            nowNanos + periodNanos,
-            sequence++,
-            () -> {
-              action.run();
-              every(periodNanos, action);
-            }));
+    time.after(
+        Duration.ofNanos(periodNanos),
+        () -> {
+          action.run();
+          every(periodNanos, action);
+        });
   }
 
   /** Lets time pass. */
   void run(long seconds) {
-    long end = nowNanos + seconds * 1_000_000_000;
-    events.add(new Event(end, sequence++, () -> {}));
-    until(() -> nowNanos >= end, seconds + 1);
+    time.runFor(Duration.ofSeconds(seconds));
   }
 
   /** Lets time pass until the condition holds. */
   void until(BooleanSupplier condition, long secondsMax) {
-    long end = nowNanos + secondsMax * 1_000_000_000;
-    while (!condition.getAsBoolean()) {
-      if (nowNanos >= end) {
-        throw new AssertionError("not within " + secondsMax + " virtual seconds");
-      }
-      step();
+    if (!time.runUntil(condition, Duration.ofSeconds(secondsMax))) {
+      throw new AssertionError("not within " + secondsMax + " virtual seconds");
     }
   }
 
-  private void step() {
-    long next = events.isEmpty() ? Long.MAX_VALUE : events.peek().atNanos;
-    for (Node node : nodes.values()) {
-      next = Math.min(next, node.engine.nextDeadline());
-    }
-    nowNanos = Math.max(nowNanos, next);
-    while (!events.isEmpty() && events.peek().atNanos <= nowNanos) {
-      events.remove().action.run();
-    }
+  private long nextDeadline() {
+    return nodes.values().stream()
+        .mapToLong(node -> node.engine.nextDeadline())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private void runDeadlines() {
     for (Node node : List.copyOf(nodes.values())) {
-      if (node.engine.nextDeadline() <= nowNanos) {
-        node.engine.onDeadline(nowNanos);
+      if (node.engine.nextDeadline() <= time.now()) {
+        node.engine.onDeadline(time.now());
       }
     }
   }
@@ -174,7 +157,7 @@ final class EngineNet {
     }
 
     void command(Command command) {
-      engine.onCommand(nowNanos, command);
+      engine.onCommand(time.now(), command);
     }
 
     /** Its host gets another address. */
@@ -185,7 +168,7 @@ final class EngineNet {
 
     /** Something arrives that no node here has sent. */
     void receive(PeerAddress from, Message... parts) {
-      engine.onPacket(nowNanos, from, List.of(parts));
+      engine.onPacket(time.now(), from, List.of(parts));
     }
 
     /** What this node says of another; null if it does not know it. */
@@ -218,7 +201,7 @@ final class EngineNet {
 
     private void onPacket(PeerAddress from, byte[] packet) {
       try {
-        engine.onPacket(nowNanos, from, packets.decode(packet, problem -> refused++));
+        engine.onPacket(time.now(), from, packets.decode(packet, problem -> refused++));
       } catch (WireFormatException e) {
         refused++;
       }
@@ -231,13 +214,13 @@ final class EngineNet {
           () -> {
             Node receiver = at(to);
             if (receiver == null) {
-              engine.onStreamClosed(nowNanos, stream, CloseReason.CONNECT_FAILED);
+              engine.onStreamClosed(time.now(), stream, CloseReason.CONNECT_FAILED);
               return;
             }
             StreamId accepted = new StreamId(false, receiver.incomingStreams.size());
             receiver.incomingStreams.put(accepted, new Incoming(this, stream));
             if (!receiver.onStreamBytes(accepted, sent)) {
-              engine.onStreamClosed(nowNanos, stream, CloseReason.CLOSED_BY_PEER);
+              engine.onStreamClosed(time.now(), stream, CloseReason.CLOSED_BY_PEER);
             }
           });
     }
@@ -246,7 +229,7 @@ final class EngineNet {
     private boolean onStreamBytes(StreamId stream, byte[] bytes) {
       try {
         Message message = streams.decoder(!stream.outgoing()).feed(bytes);
-        engine.onStream(nowNanos, stream, Objects.requireNonNull(message));
+        engine.onStream(time.now(), stream, Objects.requireNonNull(message));
         return true;
       } catch (WireFormatException e) {
         refused++;
@@ -265,7 +248,7 @@ final class EngineNet {
           () -> {
             if (!incoming.opener.onStreamBytes(incoming.theirs, sent)) {
               incoming.opener.engine.onStreamClosed(
-                  nowNanos, incoming.theirs, CloseReason.MALFORMED);
+                  time.now(), incoming.theirs, CloseReason.MALFORMED);
             }
           });
     }
@@ -288,7 +271,7 @@ final class EngineNet {
       later(
           () -> {
             Node node = nodes.get(seed);
-            engine.onResolved(nowNanos, seed, node == null ? List.of() : List.of(node.address));
+            engine.onResolved(time.now(), seed, node == null ? List.of() : List.of(node.address));
           });
     }
   }

@@ -25,7 +25,7 @@ final class AckCollectorTest {
 
   private CompletableFuture<Acknowledgements> await(Node owner) {
     CompletableFuture<Acknowledgements> outcome = new CompletableFuture<>();
-    owner.catalog.awaitAcks(cluster.now, outcome::complete);
+    owner.catalog.awaitAcks(cluster.now(), outcome::complete);
     return outcome;
   }
 

@@ -188,7 +188,7 @@ class CatalogBoundsTest {
     assertThat(small.catalog.snapshot().service("n1-9").freshness().reason()).contains("limit");
     assertThat(small.catalog.snapshot().service("other").isAbsent()).isTrue();
 
-    small.catalog.onMemberDown(cluster.now, "n1");
+    small.catalog.onMemberDown(cluster.now(), "n1");
     assertThat(small.catalog.snapshot().service("n1-9").isAbsent()).isTrue();
   }
 
@@ -203,7 +203,7 @@ class CatalogBoundsTest {
     cluster.runFor(Duration.ofMinutes(3));
     assertThat(small.catalog.snapshot().freshness().isPartial()).isTrue();
 
-    small.catalog.onMemberDown(cluster.now, "n1");
+    small.catalog.onMemberDown(cluster.now(), "n1");
     assertThat(small.catalog.snapshot().freshness().isCurrent()).isTrue();
   }
 
@@ -273,7 +273,7 @@ class CatalogBoundsTest {
     cluster.announce(small);
     registerBig(node("n1"), 3);
     cluster.runFor(SETTLED);
-    small.catalog.onMemberDown(cluster.now, "n1");
+    small.catalog.onMemberDown(cluster.now(), "n1");
     registerBig(node("n2"), 3);
     cluster.runFor(SETTLED);
     assertThat(refused(small)).isZero();
@@ -330,7 +330,7 @@ class CatalogBoundsTest {
     CatalogProtocol catalog = node("n1").catalog;
     Duration most = Duration.ofNanos(RefusedMembers.QUIET_NANOS).minusSeconds(1);
     for (int i = 0; i < 2; i++) {
-      catalog.onMemberRefused(cluster.now);
+      catalog.onMemberRefused(cluster.now());
       cluster.runFor(most);
       assertThat(catalog.snapshot().freshness().isStale()).isTrue();
     }

@@ -75,7 +75,7 @@ class CatalogConvergenceTest {
       Node at = anyOf(cluster);
       if (at != about) {
         switch (cluster.random.nextInt(3)) {
-          case 0 -> at.catalog.onMemberDown(cluster.now, about.name);
+          case 0 -> at.catalog.onMemberDown(cluster.now(), about.name);
           case 1 -> cluster.notifyUp(at, about, cluster.random.nextBoolean());
           default -> {}
         }
@@ -96,10 +96,10 @@ class CatalogConvergenceTest {
       Node cutOff = anyOf(cluster);
       cluster
           .others(n -> n != cutOff)
-          .forEach(n -> n.catalog.onMemberDown(cluster.now, cutOff.name));
+          .forEach(n -> n.catalog.onMemberDown(cluster.now(), cutOff.name));
       cluster
           .others(n -> n != cutOff)
-          .forEach(n -> cutOff.catalog.onMemberDown(cluster.now, n.name));
+          .forEach(n -> cutOff.catalog.onMemberDown(cluster.now(), n.name));
       for (int step = 0; step < 40; step++) {
         change(cluster, anyOf(cluster));
         cluster.runFor(Duration.ofMillis(cluster.random.nextInt(50)));

@@ -112,7 +112,7 @@ class CatalogEpochTest {
     }
     cluster.runFor(SETTLED);
     Object before = cluster.node("n2").snapshot().service("web");
-    n1.catalog.onMessage(cluster.now, null, claimOf("n1", new LogId(7, 7)));
+    n1.catalog.onMessage(cluster.now(), null, claimOf("n1", new LogId(7, 7)));
     cluster.runFor(SETTLED);
     assertThat(n1.epochs).containsExactly(1L, 8L);
     assertThat(cluster.node("n2").snapshot().service("web")).isSameAs(before);
@@ -148,7 +148,7 @@ class CatalogEpochTest {
     Node n1 = cluster.node("n1");
     cluster.runFor(SETTLED);
     for (int i = 0; i < 1_000; i++) {
-      n1.catalog.onMessage(cluster.now, null, claimOf("n1", new LogId(10 + i, 7)));
+      n1.catalog.onMessage(cluster.now(), null, claimOf("n1", new LogId(10 + i, 7)));
       cluster.runFor(Duration.ofMillis(3));
     }
     assertThat(n1.epochs.size()).as("raises in 3 s").isBetween(2, 5);

@@ -91,7 +91,7 @@ class CatalogProtocolTest {
     cluster.startMany(3);
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
-    node("n2").catalog.onMemberDown(cluster.now, "n1");
+    node("n2").catalog.onMemberDown(cluster.now(), "n1");
     assertThat(node("n2").shown()).isEmpty();
     assertThat(node("n2").snapshot().node("n1")).isEmpty();
     cluster.notifyUp(node("n2"), node("n1"), false);
@@ -120,7 +120,7 @@ class CatalogProtocolTest {
     cluster.startMany(2);
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
-    node("n2").catalog.onMemberDown(cluster.now, "n1");
+    node("n2").catalog.onMemberDown(cluster.now(), "n1");
     OwnerLog log = new OwnerLog("n1", new LogId(1, node("n1").bootId));
     log.put("w1", Bytes.utf8("unused"), node("n1").registrations().get(0));
     log.remove("w1");
@@ -157,7 +157,7 @@ class CatalogProtocolTest {
     node("n1").deregister("w1");
     cluster.runFor(SETTLED);
     assertThat(serf.received).isEmpty();
-    assertThat(node("n1").catalog.piggyback(cluster.now, "serf", 1_000).isEmpty()).isTrue();
+    assertThat(node("n1").catalog.piggyback(cluster.now(), "serf", 1_000).isEmpty()).isTrue();
     assertThat(node("n2").snapshot().node("serf")).isPresent();
   }
 
@@ -192,7 +192,7 @@ class CatalogProtocolTest {
     cluster.startMany(3);
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
-    node("n2").catalog.onMemberDown(cluster.now, "n1");
+    node("n2").catalog.onMemberDown(cluster.now(), "n1");
     cluster.notifyUp(node("n2"), node("n1"), false);
     cluster.runFor(ROUND_TRIP);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
@@ -204,11 +204,12 @@ class CatalogProtocolTest {
     Bytes body = Bytes.wrap(HexFormat.of().parseHex("83a173a3776562a36e65770aa1701f"));
     for (int i = 0; i < CatalogLimits.LOGS_DOWN + 5; i++) {
       String owner = "gone" + i;
-      n1.catalog.onMemberUp(cluster.now, n1.peerNamed(owner));
+      n1.catalog.onMemberUp(cluster.now(), n1.peerNamed(owner));
       CatalogRecord record = new CatalogRecord("w1", 1, body, null);
       LogBlock log = new LogBlock(owner, new LogId(1, 7), 0, 0, 1, true, List.of(record));
-      n1.catalog.onMessage(cluster.now, null, CatalogCodec.encode(new Blocks(List.of(log), false)));
-      n1.catalog.onMemberDown(cluster.now, owner);
+      n1.catalog.onMessage(
+          cluster.now(), null, CatalogCodec.encode(new Blocks(List.of(log), false)));
+      n1.catalog.onMemberDown(cluster.now(), owner);
     }
     assertThat(n1.records()).isEqualTo(CatalogLimits.LOGS_DOWN);
   }
@@ -265,11 +266,11 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     cluster.loss = 1;
     node("n1").register("web", "w1");
-    var body = node("n1").catalog.piggyback(cluster.now, "n2", 400);
+    var body = node("n1").catalog.piggyback(cluster.now(), "n2", 400);
     assertThat(body.size()).isBetween(1, 400);
     cluster.inject(node("n2"), node("n1").address, body);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
-    assertThat(node("n1").catalog.piggyback(cluster.now, "n2", 20).isEmpty()).isTrue();
+    assertThat(node("n1").catalog.piggyback(cluster.now(), "n2", 20).isEmpty()).isTrue();
   }
 
   @Test
@@ -284,11 +285,11 @@ class CatalogProtocolTest {
     Bytes digest = Bytes.EMPTY;
     for (int tick = 0; tick < 40 && digest.isEmpty(); tick++) {
       cluster.runFor(Duration.ofMillis(50));
-      digest = node("n1").catalog.piggyback(cluster.now, "n2", 400);
+      digest = node("n1").catalog.piggyback(cluster.now(), "n2", 400);
     }
     assertThat(digest.at(2)).isEqualTo(CatalogMessage.Digest.KIND);
     assertThat(node("n1").packetsSent).as("no digest of its own").isEqualTo(alone);
-    assertThat(node("n1").catalog.piggyback(cluster.now, "n2", 400)).isEqualTo(Bytes.EMPTY);
+    assertThat(node("n1").catalog.piggyback(cluster.now(), "n2", 400)).isEqualTo(Bytes.EMPTY);
     cluster.loss = 0;
     cluster.inject(node("n2"), node("n1").address, digest);
     cluster.runFor(Duration.ofMillis(250));

@@ -118,7 +118,7 @@ class ExternalNodesTest {
     assertThat(node("n2").shown()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
 
-    node("n2").catalog.onMemberDown(cluster.now, "n3");
+    node("n2").catalog.onMemberDown(cluster.now(), "n3");
     assertThat(node("n2").shown()).containsExactly("db/N3/N3/db:1");
   }
 
@@ -129,7 +129,7 @@ class ExternalNodesTest {
     cluster.runFor(SETTLED);
     assertThat(node("n2").shown()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
-    node("n2").catalog.onMemberDown(cluster.now, "n3");
+    node("n2").catalog.onMemberDown(cluster.now(), "n3");
     assertThat(node("n2").shown()).containsExactly("db/n3/n3/db:1");
     assertThat(node("n2").snapshot().node("n3").orElseThrow().address()).isEqualTo("10.0.0.1");
     cluster.notifyUp(node("n2"), node("n3"), false);

@@ -102,7 +102,7 @@ class FragmentsTest {
     registerLarge(n1, 1);
     cluster.runFor(Duration.ofMillis(50));
 
-    n1.catalog.onMemberDown(cluster.now, "n2");
+    n1.catalog.onMemberDown(cluster.now(), "n2");
     long sent = n1.packetsSent;
     cluster.runFor(Duration.ofMinutes(1));
 

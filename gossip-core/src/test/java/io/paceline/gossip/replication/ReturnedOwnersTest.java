@@ -64,8 +64,8 @@ class ReturnedOwnersTest {
 
   @Test
   void a_peer_with_a_complete_catalog_confirms_the_log_of_an_owner_that_does_not_respond() {
-    reader.catalog.onMemberDown(cluster.now, "n1");
-    owner.catalog.onMemberDown(cluster.now, "n2"); // it drops the reader's requests
+    reader.catalog.onMemberDown(cluster.now(), "n1");
+    owner.catalog.onMemberDown(cluster.now(), "n2"); // it drops the reader's requests
     owner.deregister("w1");
     cluster.runFor(SETTLED);
     cluster.notifyUp(reader, owner, false);
@@ -76,7 +76,7 @@ class ReturnedOwnersTest {
   @Test
   void a_peer_that_is_behind_itself_confirms_nothing() {
     cluster.kill(owner);
-    reader.catalog.onMemberDown(cluster.now, "n1");
+    reader.catalog.onMemberDown(cluster.now(), "n1");
     cluster.node("n3").catalog.knowsMembers(false);
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(SETTLED);

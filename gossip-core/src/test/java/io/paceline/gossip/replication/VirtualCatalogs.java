@@ -11,16 +11,15 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class VirtualCatalogs {
   static final ReplicationConfig CONFIG = ReplicationConfig.DEFAULT;
-
-  private record Event(long at, long order, Runnable action) {}
 
   /** One node, and what the test wants to know of it. */
   final class Node {
@@ -87,7 +84,7 @@ final class VirtualCatalogs {
     }
 
     void register(ServiceInstance instance) {
-      catalog.register(now, instance);
+      catalog.register(now(), instance);
     }
 
     void register(String service, String id) {
@@ -95,11 +92,11 @@ final class VirtualCatalogs {
     }
 
     void publishReserved(List<ServiceInstance> latest) {
-      catalog.publishReserved(now, latest);
+      catalog.publishReserved(now(), latest);
     }
 
     boolean deregister(String id) {
-      return catalog.deregister(now, id);
+      return catalog.deregister(now(), id);
     }
 
     CatalogSnapshot snapshot() {
@@ -180,7 +177,7 @@ final class VirtualCatalogs {
 
     private void trace(Node from, PeerAddress to, Bytes body) {
       if (tracing) {
-        trace.add(now + " " + from.name + ">" + to + " " + body.hashCode());
+        trace.add(now() + " " + from.name + ">" + to + " " + body.hashCode());
       }
     }
 
@@ -214,13 +211,9 @@ final class VirtualCatalogs {
   /** Streams get lost, and every node knows it. */
   boolean tcpBlocked;
 
-  long now = 1_000;
-
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+  private final VirtualTime time = new VirtualTime(1_000, this::nextDeadline, this::runDeadlines);
   private final Map<PeerAddress, Node> byAddress = new LinkedHashMap<>();
   private final Map<String, PeerAddress> addresses = new TreeMap<>();
-  private long order;
 
   VirtualCatalogs(long seed) {
     this.seed = seed;
@@ -238,8 +231,8 @@ final class VirtualCatalogs {
     nodes.put(name, node);
     byAddress.put(address, node);
     if (capable) {
-      node.catalog.start(now, epochStored, node.bootId);
-      node.catalog.onMemberUp(now, node.peer(false));
+      node.catalog.start(now(), epochStored, node.bootId);
+      node.catalog.onMemberUp(now(), node.peer(false));
     }
     return node;
   }
@@ -268,7 +261,7 @@ final class VirtualCatalogs {
 
   void notifyUp(Node observer, Node of, boolean suspect) {
     if (observer.capable && observer.running) {
-      observer.catalog.onMemberUp(now, of.peer(suspect));
+      observer.catalog.onMemberUp(now(), of.peer(suspect));
     }
   }
 
@@ -279,7 +272,7 @@ final class VirtualCatalogs {
   }
 
   void notifyDown(String name) {
-    others(node -> !node.name.equals(name)).forEach(n -> n.catalog.onMemberDown(now, name));
+    others(node -> !node.name.equals(name)).forEach(n -> n.catalog.onMemberDown(now(), name));
   }
 
   List<Node> others(Predicate<Node> which) {
@@ -290,22 +283,12 @@ final class VirtualCatalogs {
     return others(node -> true);
   }
 
-  void runFor(Duration time) {
-    long end = now + time.toNanos();
-    while (true) {
-      Event event = events.peek();
-      long next = Math.min(nextDeadline(), event == null ? Long.MAX_VALUE : event.at());
-      if (next > end) {
-        now = end;
-        return;
-      }
-      now = Math.max(now, next);
-      if (event != null && event.at() <= now) {
-        events.remove().action().run();
-      } else {
-        runDeadlines();
-      }
-    }
+  long now() {
+    return time.now();
+  }
+
+  void runFor(Duration duration) {
+    time.runFor(duration);
   }
 
   private long nextDeadline() {
@@ -318,20 +301,20 @@ final class VirtualCatalogs {
 
   private void runDeadlines() {
     for (Node node : nodes.values()) {
-      if (node.isRunning() && node.timers.next() <= now) {
-        node.timers.run(now);
+      if (node.isRunning() && node.timers.next() <= now()) {
+        node.timers.run(now());
       }
     }
   }
 
   /** Runs until a condition holds, for a bounded virtual time; returns how long that took. */
   Duration runUntil(Predicate<VirtualCatalogs> condition, Duration bound) {
-    long start = now;
+    long start = now();
     while (!condition.test(this)) {
-      assertThat(now - start).as("seed %s: waited too long", seed).isLessThan(bound.toNanos());
+      assertThat(now() - start).as("seed %s: waited too long", seed).isLessThan(bound.toNanos());
       runFor(Duration.ofMillis(5));
     }
-    return Duration.ofNanos(now - start);
+    return Duration.ofNanos(now() - start);
   }
 
   boolean allShowTheSame() {
@@ -340,12 +323,12 @@ final class VirtualCatalogs {
   }
 
   void at(Duration delay, Runnable action) {
-    events.add(new Event(now + delay.toNanos(), order++, action));
+    time.after(delay, action);
   }
 
   /** Delivers a body as if it came from this address; null is a stream. */
   void inject(Node to, @Nullable PeerAddress from, Bytes body) {
-    to.catalog.onMessage(now, from, body);
+    to.catalog.onMessage(now(), from, body);
   }
 
   private void deliver(
@@ -357,7 +340,7 @@ final class VirtualCatalogs {
           if (receiver != null) {
             assertThat(receiver.capable).as("%s sent to %s", from.name, receiver.name).isTrue();
             receiver.received.add(body);
-            receiver.catalog.onMessage(now, source, body);
+            receiver.catalog.onMessage(now(), source, body);
             receiver.snapshot(); // as an engine does after each input: readers see every state
           }
         });

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.e2e;
 
-
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ChildProcess;
 import java.io.IOException;

@@ -2,16 +2,15 @@ package io.paceline.benchmarks.catalog;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.VirtualTime;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,20 +31,15 @@ final class VirtualMembers {
   private static final int KINDS = 6;
   private static final int KIND_AT = 2;
 
-  private record Event(long at, long order, Runnable action) {}
-
   private final RandomGenerator random;
   private final List<VirtualMember> replicas = new ArrayList<>();
   private final List<VirtualMember> stubs = new ArrayList<>();
   private final Map<PeerAddress, VirtualMember> byAddress = new LinkedHashMap<>();
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+  private final VirtualTime time = new VirtualTime(0, this::nextDeadline, this::runDeadlines);
 
   private final long[] countByKind = new long[KINDS];
   private final long[] bytesByKind = new long[KINDS];
   private long streams;
-  private long now;
-  private long order;
 
   VirtualMembers(RandomGenerator random, int replicaCount, int stubCount) {
     this.random = random;
@@ -58,9 +52,9 @@ final class VirtualMembers {
       PeerAddress host = address(i % replicaCount);
       stubs.add(new VirtualMember("owner-" + i, host, true, this));
     }
-    all().forEach(member -> member.start(now));
+    all().forEach(member -> member.start(now()));
     replicas.forEach(this::announce);
-    stubs.forEach(stub -> replicas.forEach(replica -> stub.knows(now, replica)));
+    stubs.forEach(stub -> replicas.forEach(replica -> stub.knows(now(), replica)));
   }
 
   private static PeerAddress address(int index) {
@@ -71,7 +65,7 @@ final class VirtualMembers {
   private void announce(VirtualMember replica) {
     List<VirtualMember> others = new ArrayList<>(all());
     others.remove(replica);
-    others.forEach(other -> replica.knows(now, other));
+    others.forEach(other -> replica.knows(now(), other));
   }
 
   /** The replicas, then the stubs. */
@@ -91,7 +85,7 @@ final class VirtualMembers {
     VirtualMember renewed = new VirtualMember(old.name, old.address, false, this);
     replicas.set(index, renewed);
     byAddress.put(renewed.address, renewed);
-    renewed.start(now);
+    renewed.start(now());
     announce(renewed);
     return renewed;
   }
@@ -103,30 +97,15 @@ final class VirtualMembers {
   // Time.
 
   long now() {
-    return now;
+    return time.now();
   }
 
   void at(long delayNanos, Runnable action) {
-    events.add(new Event(now + delayNanos, order++, action));
+    time.after(Duration.ofNanos(delayNanos), action);
   }
 
-  void runFor(Duration time) {
-    long end = now + time.toNanos();
-    while (true) {
-      Event event = events.peek();
-      long deadline = nextDeadline();
-      long next = Math.min(deadline, event == null ? Long.MAX_VALUE : event.at());
-      if (next > end) {
-        now = end;
-        return;
-      }
-      now = Math.max(now, next);
-      if (event != null && event.at() <= now) {
-        events.remove().action().run();
-      } else {
-        runDeadlines();
-      }
-    }
+  void runFor(Duration duration) {
+    time.runFor(duration);
   }
 
   private long nextDeadline() {
@@ -142,8 +121,8 @@ final class VirtualMembers {
 
   private void runDeadlines() {
     for (VirtualMember member : all()) {
-      if (member.timers.next() <= now) {
-        member.timers.run(now);
+      if (member.timers.next() <= now()) {
+        member.timers.run(now());
       }
     }
   }
@@ -160,7 +139,7 @@ final class VirtualMembers {
         () -> {
           VirtualMember receiver = byAddress.get(to);
           if (receiver != null) {
-            receiver.catalog.onMessage(now, stream ? null : from.address, body);
+            receiver.catalog.onMessage(now(), stream ? null : from.address, body);
             receiver.catalog.snapshot(); // as an engine does after each input
           }
         });
