@@ -15,8 +15,6 @@
 
   <properties>
     <module.name>io.paceline.simulator</module.name>
-    <!-- These tests run long enough for the optimizing compiler. -->
-    <test.jvm.options>-XX:+UseSerialGC</test.jvm.options>
   </properties>
 
   <dependencies>

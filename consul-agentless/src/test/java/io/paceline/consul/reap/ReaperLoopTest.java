@@ -17,11 +17,12 @@ import io.paceline.consul.status.ConsulException;
 import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Ten members and their reapers against a server in memory, in virtual time. */
@@ -73,18 +74,21 @@ final class ReaperLoopTest {
     return new FakeMember(name, Map.of(ClusterMember.ACCESS_TAG, "dc1"), status);
   }
 
-  /** Every living process ticks five times a second. */
+  /** Every living process ticks at the start, and then at its deadlines, in steps of 200 ms. */
   private void run(Duration time) {
+    Map<String, Long> registrationsDue = new HashMap<>();
+    Map<String, Long> reapersDue = new HashMap<>();
     for (long steps = time.toMillis() / 200; steps > 0; steps--) {
       clock.advance(Duration.ofMillis(200));
-      registrations.forEach((name, loop) -> tick(name, loop::tick));
-      reapers.forEach((name, loop) -> tick(name, loop::tick));
+      registrations.forEach((name, loop) -> tickIfDue(name, loop::tick, registrationsDue));
+      reapers.forEach((name, loop) -> tickIfDue(name, loop::tick, reapersDue));
     }
   }
 
-  private void tick(String name, LongConsumer loop) {
-    if (!silent.contains(name)) {
-      loop.accept(clock.getAsLong());
+  private void tickIfDue(String name, LongUnaryOperator tick, Map<String, Long> deadlines) {
+    long now = clock.getAsLong();
+    if (!silent.contains(name) && now - deadlines.getOrDefault(name, now) >= 0) {
+      deadlines.put(name, tick.applyAsLong(now));
     }
   }
 

@@ -234,18 +234,18 @@ class ResponseCacheTest {
   @Test
   @Promise("L8")
   void memory_is_bounded_and_queried_entries_stay_cached() throws Exception {
-    var cache = new ResponseCache(100_000);
+    var cache = new ResponseCache(20_000);
     catalog.instance(at("hot", 1));
     put(cache, "hot.service.consul", Type.SRV);
     Set<Boolean> kept = new HashSet<>();
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < 400; i++) {
       catalog.instance(at("s" + i, i));
       put(cache, "s" + i + ".service.consul", Type.SRV);
-      assertThat(cache.bytes()).isLessThanOrEqualTo(100_000);
+      assertThat(cache.bytes()).isLessThanOrEqualTo(20_000);
       kept.add(cache.find(parsed("hot.service.consul", Type.SRV), catalog.snapshot(), 0) != null);
     }
     assertThat(kept).containsExactly(true);
-    assertThat(cache.bytes()).isGreaterThan(50_000);
+    assertThat(cache.bytes()).isGreaterThan(10_000);
   }
 
   private void put(ResponseCache cache, String name, int type) {

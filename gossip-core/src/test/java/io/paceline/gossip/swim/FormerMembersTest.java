@@ -20,11 +20,14 @@ import org.junit.jupiter.api.Test;
 class FormerMembersTest {
   private static final int FORMER = 3_000;
 
+  /** Fewer than {@link #FORMER}, because the suspicion of each one searches the member table. */
+  private static final int FAILED = 500;
+
   private final TestEngine a = new TestEngine(TestEngine.WITHOUT_TCP_PINGS, 1);
 
   /** Many members join; their last state follows at once. */
-  private void comeAndGo(String by) {
-    for (int i = 0; i < FORMER; i++) {
+  private void comeAndGo(int members, String by) {
+    for (int i = 0; i < members; i++) {
       String name = "x" + i;
       a.receive(B, alive(1, name));
       a.receive(B, new Dead(1, name, by.isEmpty() ? name : by));
@@ -35,7 +38,7 @@ class FormerMembersTest {
   @Test
   void former_members_do_not_affect_the_suspicion_timeout() {
     a.knows("b", "c", "d", "e");
-    comeAndGo("");
+    comeAndGo(FORMER, "");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(C, new Suspect(1, "b", "d"));
     a.receive(C, new Suspect(1, "b", "e"));
@@ -48,7 +51,7 @@ class FormerMembersTest {
   @Test
   void former_members_do_not_affect_the_retransmit_limit() {
     a.knows("b", "c");
-    comeAndGo("");
+    comeAndGo(FORMER, "");
     a.passAcking(60_000);
     a.out.clear();
     a.receive(B, alive(2, "c"));
@@ -59,7 +62,7 @@ class FormerMembersTest {
   @Test
   void former_members_do_not_affect_the_push_pull_interval() {
     a.knows("b", "c");
-    comeAndGo("");
+    comeAndGo(FORMER, "");
     a.passAcking(60_000);
     a.out.clear();
     a.passAcking(5 * 60_000);
@@ -69,7 +72,7 @@ class FormerMembersTest {
   @Test
   void alive_members_receive_a_broadcast_immediately_after_a_mass_failure() {
     a.knows("b", "c");
-    comeAndGo("b");
+    comeAndGo(FAILED, "b");
     a.passAcking(25_000); // the dead are still gossiped to
     a.out.clear();
     a.receive(B, alive(1, "d"));

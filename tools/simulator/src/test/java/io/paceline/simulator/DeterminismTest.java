@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.cli.SimulatorMain;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Randomized;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,9 +23,10 @@ class DeterminismTest {
   private static final long[] SEEDS = {11, 12, 13, 14};
 
   @Test
+  @Randomized
   void a_seed_has_the_same_trace_in_two_processes() throws IOException, InterruptedException {
-    for (long seed : SEEDS) {
-      assertThat(trace(THIS_JAVA, seed)).isEqualTo(trace(THIS_JAVA, seed));
+    for (int seed = 0; seed < Suite.rounds(1, 20); seed++) {
+      assertThat(trace(THIS_JAVA, 11 + seed)).isEqualTo(trace(THIS_JAVA, 11 + seed));
     }
   }
 

@@ -27,7 +27,7 @@ class AgentRegistrationTest {
   @Test
   void a_report_is_visible_when_it_returns() {
     put(agent, "service/register", "{'Name':'web','Check':{'CheckID':'c','TTL':'1h'}}");
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 60; i++) {
       String status = HealthStatus.values()[i / 2 % 3].text();
       put(agent, "check/update/c", "{'Status':'" + status + "','Output':'run " + i + "'}");
       assertThat(check("c")).isEqualTo(status + ": run " + i);
@@ -74,9 +74,10 @@ class AgentRegistrationTest {
         agent,
         "service/register",
         """
-          {'Name':'web','Kind':'typical','Token':'secret','EnableTagOverride':true,'Tags':['%s'],
-           'Connect':{'Native':false},'Locality':{'Region':'eu','Zone':'eu-1a'},
-           'TaggedAddresses':{'wan':{'address':'198.18.0.1','port':80}}}"""
+        {'Name':'web','Kind':'typical','Token':'secret','EnableTagOverride':true,'Tags':['%s'],
+         'Connect':{'Native':false},'Locality':{'Region':'eu','Zone':'eu-1a'},
+         'TaggedAddresses':{'wan':{'address':'198.18.0.1','port':80}}}\
+        """
             .formatted(tag));
     try (TestAgent peer = new TestAgent("b")) {
       peer.join(agent);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.paceline.testing.Extended;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,17 +12,18 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Guards the times and the traffic that docs/explanation/scale.md reports for clusters without
  * churn.
  */
+@Extended
 class ScaleRunTest {
   @ParameterizedTest
   @CsvSource(
       useHeadersInDisplayName = true,
       textBlock =
           """
-      members, replacements, crash, join, registration, bytes
-      10,      15,           5.6,   0.18, 0.1,          488
-      100,     9,            9.6,   0.51, 0.1,          596
-      400,     5,            12.0,  0.55, 0.2,          845
-      """)
+          members, replacements, crash, join, registration, bytes
+          10,      15,           5.6,   0.18, 0.1,          488
+          100,     9,            9.6,   0.51, 0.1,          596
+          400,     5,            12.0,  0.55, 0.2,          845
+          """)
   void times_and_traffic_stay_as_documented(
       int members, int replacements, double crash, double join, double registration, double bytes) {
     ScaleRun.Phase measured = new ScaleRun(1, members).quiet(replacements);

@@ -9,6 +9,8 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long faults of the network, over many seeds. */
+@Randomized
 class LongNetworkFaultsTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Suite.rounds(2, 20);
   private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
 
   private static final class Deaths implements Checker {
@@ -79,7 +82,7 @@ class LongNetworkFaultsTest {
 
   /** A large cluster takes its time, and has more chances to go wrong in one run. */
   private static int seeds(int size) {
-    return size <= 8 ? SEEDS : SEEDS / 4;
+    return size <= 8 ? SEEDS : Math.max(1, SEEDS / 4);
   }
 
   private static void requireWholeAfterSplit(Simulation simulation, int first, Duration bound) {

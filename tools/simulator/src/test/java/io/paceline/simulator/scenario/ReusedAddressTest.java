@@ -7,6 +7,8 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The address of a member that is gone is given to a member of another cluster. */
+@Randomized
 class ReusedAddressTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = Suite.rounds(2, 10);
 
   private final List<VirtualNode> x = new ArrayList<>();
   private final List<VirtualNode> y = new ArrayList<>();

@@ -6,14 +6,17 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A seed name that lists all members, as the headless service of a Kubernetes cluster does. */
+@Randomized
 class SeedNamesTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Suite.rounds(2, 20);
   private static final String NAME = "peers";
 
   private static List<VirtualNode> start(Simulation simulation, String prefix, int size) {

@@ -10,12 +10,14 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How long a crash stays unknown, over many seeds, against SWIM's bound. */
+@Extended
 class DetectionTimeTest {
   private static final int SEEDS = 300;
   private static final int NODES = 10;
