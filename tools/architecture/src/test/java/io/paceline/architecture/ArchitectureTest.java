@@ -2,6 +2,7 @@ package io.paceline.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
@@ -17,6 +18,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleDescriptor.Exports;
@@ -134,6 +136,39 @@ class ArchitectureTest {
                     "docs/reference/api-stability.md")
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(exportedPackages());
+  }
+
+  @Test
+  void the_page_of_signatures_is_the_compiled_api() throws IOException {
+    Set<String> exported = exportedPackages();
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # API signatures
+
+            This page lists every type, method and field that an application may use, so that each \
+            change of the API shows in a diff. [API stability](api-stability.md) says which of them \
+            a release may change.
+            """);
+    for (Path module : modules) {
+      // These have no module descriptor, so all their public types are API.
+      boolean isOpen =
+          module.startsWith(ROOT.resolve("adapters")) || module.startsWith(ROOT.resolve("testkit"));
+      List<Path> api =
+          classes.stream()
+              .filter(type -> isOpen || exported.contains(type.getPackageName()))
+              .filter(
+                  type -> isAccessible(type) && fileOf(type).startsWith(module.resolve("target")))
+              .sorted(comparing(JavaClass::getName))
+              .map(ArchitectureTest::fileOf)
+              .toList();
+      if (!api.isEmpty()) {
+        String folder = ROOT.relativize(module).toString().replace('\\', '/');
+        page.append("\n## " + folder + "\n\n```text\n" + Signatures.of(api) + "\n```\n");
+      }
+    }
+
+    GeneratedPage.assertCurrent(ROOT.resolve("docs/reference/api-signatures.md"), page.toString());
   }
 
   @Test
