@@ -5,14 +5,12 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.gossip.wan.WanConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Hashtable;
-import java.util.List;
 import java.util.Map;
 import javax.naming.Context;
 import javax.naming.NamingException;
@@ -29,8 +27,7 @@ public final class Application {
 
   public static void main(String[] args) throws Exception {
     Path tls = Path.of(args[0]);
-    WanConfig exporting = wan(tls).exports(List.of("web")).build();
-    try (Paceline gateway = member("paris").dns(0).gossip(g -> g.wan(exporting)).start();
+    try (Paceline gateway = gateway("paris", tls).dns(0).wanExport("web").start();
         Paceline web = member("paris").join(text(gateway.node().address())).start();
         Paceline berlin = linkedTo(gateway, tls);
         Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[1]).start()) {
@@ -55,21 +52,20 @@ public final class Application {
   }
 
   private static Paceline.Builder member(String datacenter) {
-    return Paceline.builder().datacenter(datacenter).key(KEY).bind(ANY_PORT);
+    return Paceline.builder().dc(datacenter).key(KEY).bind(ANY_PORT);
   }
 
   private static Paceline linkedTo(Paceline gateway, Path tls) throws IOException {
     String address = text(gateway.node().wan().address().orElseThrow());
-    WanConfig importing = wan(tls).join(List.of(address)).build();
-    return member("berlin").gossip(g -> g.wan(importing)).start();
+    return gateway("berlin", tls).wanJoin(address).start();
   }
 
-  private static WanConfig.Builder wan(Path tls) {
-    return WanConfig.builder()
-        .bind("127.0.0.1", 0)
-        .caFile(tls.resolve("ca.pem"))
-        .certificateFile(tls.resolve("gateway.pem"))
-        .keyFile(tls.resolve("gateway.key"));
+  private static Paceline.Builder gateway(String datacenter, Path tls) {
+    return member(datacenter)
+        .wanBind(ANY_PORT)
+        .wanCaFile(tls.resolve("ca.pem"))
+        .wanCertFile(tls.resolve("gateway.pem"))
+        .wanKeyFile(tls.resolve("gateway.key"));
   }
 
   private static HttpServer healthyServer() throws IOException {

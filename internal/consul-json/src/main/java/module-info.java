@@ -5,6 +5,7 @@ open module io.paceline.consul.json {
   requires transitive io.paceline.catalog;
 
   exports io.paceline.consul.json to
+      io.paceline,
       io.paceline.consul,
       io.paceline.http,
       io.paceline.sidecar;

@@ -5,6 +5,7 @@ module io.paceline.tls {
   requires org.slf4j;
 
   exports io.paceline.tls to
+      io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,

@@ -17,6 +17,8 @@ import io.paceline.consul.reap.ReaperConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.MemberConfig;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.StoredNames;
 import java.time.Duration;
@@ -60,7 +62,7 @@ public final class ConsulIntegration {
    */
   ConsulIntegration(
       AgentlessConfig config,
-      Settings.Resolved settings,
+      MemberConfig settings,
       Cluster members,
       Optional<GossipNode> node,
       Parts parts) {
@@ -178,7 +180,7 @@ public final class ConsulIntegration {
   }
 
   /** The configuration that it was started with. */
-  public AgentlessConfig config() {
+  AgentlessConfig config() {
     return config;
   }
 

@@ -2,7 +2,6 @@ package io.paceline;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RoundTrips;
@@ -17,7 +16,11 @@ import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.concurrent.Unloading;
 import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
@@ -25,8 +28,16 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.SeedProvider;
-import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.settings.Customizations;
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Resolver;
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import io.paceline.settings.Variables;
 import io.paceline.validation.Arguments;
 import io.paceline.validation.RequiredLibraries;
 import io.paceline.wiring.AcknowledgingRegistry;
@@ -38,6 +49,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,8 +79,8 @@ import org.slf4j.LoggerFactory;
  * throw {@link IllegalStateException}.
  */
 public final class Paceline implements AutoCloseable {
-  /** The datacenter unless {@link Builder#datacenter} names another; it is Consul's default. */
-  public static final String DEFAULT_DATACENTER = "dc1";
+  /** The datacenter unless {@link Builder#dc} names another; it is Consul's default. */
+  public static final String DEFAULT_DATACENTER = Settings.DEFAULT_DATACENTER;
 
   private static final Logger log = LoggerFactory.getLogger(Paceline.class);
 
@@ -98,7 +110,7 @@ public final class Paceline implements AutoCloseable {
   private volatile Optional<MdnsBridge> mdns = Optional.empty();
   private boolean canActivate = true; // guarded by this
 
-  private Paceline(Settings.Resolved settings, boolean leavesAtExit) throws IOException {
+  private Paceline(MemberConfig settings, boolean leavesAtExit) throws IOException {
     datacenter = settings.datacenter();
     mdnsConfig = settings.mdns();
     leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
@@ -133,10 +145,20 @@ public final class Paceline implements AutoCloseable {
 
   /** A builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
   public static Builder builder() {
-    return new Builder();
+    return builder(new SettingValues(Setting::method));
   }
 
-  private static Optional<GossipNode> bindGossip(Settings.Resolved settings) throws IOException {
+  /**
+   * Returns a builder with the values that the agent or the Spring adapter has read. It is not API.
+   *
+   * @hidden
+   */
+  @SuppressWarnings("exports") // only those two modules can name the type
+  public static Builder builder(SettingValues values) {
+    return new Builder(values);
+  }
+
+  private static Optional<GossipNode> bindGossip(MemberConfig settings) throws IOException {
     if (settings.gossip().isEmpty()) {
       return Optional.empty();
     }
@@ -153,7 +175,7 @@ public final class Paceline implements AutoCloseable {
     }
   }
 
-  private Cluster localServices(Settings.Resolved settings) {
+  private Cluster localServices(MemberConfig settings) {
     String address = settings.address().orElseThrow();
     NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
     return parts.add(new LocalServices(self, this::catalog));
@@ -261,7 +283,7 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * The services of the cluster and of linked datacenters, with those of Consul as {@link
-   * AgentlessConfig#source} says. Without Consul's, the service {@code consul} lists the members.
+   * Builder#catalogSource} says. Without Consul's, the service {@code consul} lists the members.
    */
   public ServiceCatalog catalog() {
     return catalog;
@@ -272,7 +294,7 @@ public final class Paceline implements AutoCloseable {
     return registry;
   }
 
-  /** The name of this member; see {@link Builder#name}. */
+  /** The name of this member; see {@link Builder#node}. */
   public String name() {
     return cluster.localName();
   }
@@ -280,6 +302,11 @@ public final class Paceline implements AutoCloseable {
   /** The name of this member's datacenter. */
   public String datacenter() {
     return datacenter;
+  }
+
+  /** Returns whether this member gossips, which it does unless only Consul is configured. */
+  public boolean hasGossip() {
+    return node.isPresent();
   }
 
   /**
@@ -389,42 +416,73 @@ public final class Paceline implements AutoCloseable {
   /**
    * Configures a {@link Paceline}. Every setting has a default. Not thread-safe.
    *
-   * <p>The common settings are one call each, and a later call replaces an earlier one. They are
-   * written as the agent's options of the same name. All other settings are in the builders of the
-   * parts, which {@link #gossip}, {@link #dns(UnaryOperator)} and {@link #consul(UnaryOperator)}
-   * pass to a function:
+   * <p>Each setting has the name of the agent's option: {@link #wanJoin} is {@code --wan-join}. A
+   * later call replaces an earlier one. Files are read and values are checked at the start.
    *
    * <pre>{@code
-   * Paceline.builder().join("seeds").keyFile(key).gossip(gossip -> gossip.tag("role", "web"))
+   * Paceline.builder().join("seeds").keyFile(key).tag("role", "web").start()
    * }</pre>
    *
-   * <p>These functions run on the thread that starts, in their order and after the common settings.
-   * Files are read and values are checked at the start too.
+   * <p>Methods such as {@link #gossip} pass the builder of a part to a function, for details that
+   * have no setting. These functions run on the thread that starts, in their order and after the
+   * settings have been applied.
    */
   public static final class Builder {
-    private final Settings settings = new Settings();
+    private final SettingValues values;
+    private final Customizations custom = new Customizations();
+    private boolean shutdownHook = true;
 
-    private Builder() {}
+    private Builder(SettingValues values) {
+      this.values = values;
+    }
+
+    private <T> Builder set(Setting<T> setting, T value) {
+      values.set(setting, value);
+      return this;
+    }
+
+    private <V> Builder put(Setting<Map<String, V>> setting, String key, V value) {
+      Map<String, V> all = new LinkedHashMap<>(values.get(setting).orElse(Map.of()));
+      all.put(requireNonNull(key, "key"), requireNonNull(value, "value"));
+      return set(setting, all);
+    }
+
+    // ---- Cluster ----
 
     /**
-     * The member's name, unique in the cluster and in Consul. Default: the host's name with a
-     * suffix, which is random, or derived from the path of the data directory if there is one.
+     * Sets the member's name, which must be unique in the cluster and in Consul. Default: the
+     * host's name with a suffix, which is random, or derived from the path of the data directory if
+     * there is one.
      */
-    public Builder name(String value) {
-      settings.name = requireNonNull(value, "name");
-      return this;
-    }
-
-    /** The datacenter, one DNS label. With Consul, it is that of the servers. Default: dc1. */
-    public Builder datacenter(String value) {
-      settings.datacenter = requireNonNull(value, "datacenter");
-      return this;
+    public Builder node(String name) {
+      return set(Settings.NODE, name);
     }
 
     /**
-     * The members to join through, written as for the agent's {@code --join}. They are looked up
-     * and tried in the background for as long as the member runs, and should include this member.
-     * One text may list several, with commas. Default: none; other members may join this one.
+     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, or {@code :PORT} for all
+     * addresses. An interface or a CIDR block may stand for the address; port 0 selects a free
+     * port.
+     *
+     * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
+     * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
+     */
+    public Builder bind(String address) {
+      return set(Settings.BIND, address);
+    }
+
+    /**
+     * Sets the address that peers and callers connect to, written as for {@link #bind}. Default:
+     * the bound address, or a private address of this host if all are bound. Without gossip, the
+     * default is the address from which this host reaches Consul.
+     */
+    public Builder advertise(String address) {
+      return set(Settings.ADVERTISE, address);
+    }
+
+    /**
+     * Sets the members to join through. They are looked up and tried in the background for as long
+     * as the member runs, and should include this member. One text may list several, with commas.
+     * Default: none; other members may join this one.
      *
      * <ul>
      *   <li>{@code HOST[:PORT]}: an address, or all addresses of a DNS name
@@ -434,72 +492,83 @@ public final class Paceline implements AutoCloseable {
      * </ul>
      */
     public Builder join(String... seeds) {
-      settings.seeds = List.of(seeds);
-      return this;
+      return set(Settings.JOIN, List.of(seeds));
     }
 
-    /** Adds a source of seeds of your own, beside those of {@link #join} and of earlier calls. */
-    public Builder seedProvider(SeedProvider provider) {
-      settings.seedProviders.add(requireNonNull(provider, "provider"));
-      return this;
+    /** Sets the label that keeps clusters on one network apart. Default: none. */
+    public Builder cluster(String label) {
+      return set(Settings.CLUSTER, label);
+    }
+
+    /** Sets the timing of gossip, which must be the same on all members. Default: {@code LAN}. */
+    public Builder profile(GossipTuning.Profile profile) {
+      return set(Settings.PROFILE, profile);
+    }
+
+    /** Adds a tag of this member. All tags together may have 512 bytes. */
+    public Builder tag(String key, String value) {
+      return put(Settings.TAG, key, value);
+    }
+
+    /** Sets the datacenter, one DNS label. With Consul, it is that of the servers. Default: dc1. */
+    public Builder dc(String name) {
+      return set(Settings.DC, name);
     }
 
     /**
-     * The cluster's key, in a file from {@code paceline keygen} that other users cannot read.
+     * Sets the directory in which registrations, known peers and rotated keys survive a restart. It
+     * is created if necessary. Default: nothing is stored.
+     */
+    public Builder dataDir(Path directory) {
+      return set(Settings.DATA_DIR, directory);
+    }
+
+    /** Sets how long peers that have failed or left are remembered. Default: 24 hours. */
+    public Builder reconnectTimeout(Duration timeout) {
+      return set(Settings.RECONNECT_TIMEOUT, timeout);
+    }
+
+    // ---- Security ----
+
+    /**
+     * Sets the cluster's key, in a file from {@code paceline keygen} that other users cannot read.
      * Default: none, which confines gossip to this host.
      */
     public Builder keyFile(Path file) {
-      settings.keyFile(requireNonNull(file, "file"));
-      return this;
+      return set(Settings.KEY_FILE, file);
     }
 
     /**
-     * Like {@link #keyFile}, with the file's content: 16, 24 or 32 bytes in base64, or a JSON array
-     * of such keys with the primary first.
-     *
-     * @throws IllegalArgumentException if the text is neither; the message does not quote it
+     * Sets the cluster's key instead of {@link #keyFile}: 16, 24 or 32 bytes in Base64, or a JSON
+     * array of such keys with the primary first.
      */
     public Builder key(String text) {
-      List<Bytes> keys = KeyringFile.parse(text).keys();
-      settings.keys = () -> keys;
-      return this;
+      return set(Settings.KEY, text);
     }
+
+    /** Sets how far a member with a key encrypts its gossip. Default: {@code REQUIRE}. */
+    public Builder encryption(Encryption encryption) {
+      return set(Settings.ENCRYPTION, encryption);
+    }
+
+    /** Allows unencrypted gossip on addresses other than loopback. Default: false. */
+    public Builder allowUnencrypted(boolean on) {
+      return set(Settings.ALLOW_UNENCRYPTED, on);
+    }
+
+    /** Accepts gossip and members only from these CIDR blocks. Default: all addresses. */
+    public Builder allow(String... blocks) {
+      return set(Settings.ALLOW, List.of(blocks));
+    }
+
+    // ---- DNS ----
 
     /**
-     * The gossip address, UDP and TCP: {@code ADDRESS[:PORT]}, or {@code :PORT} for all addresses.
-     * An interface or a CIDR block may stand for the address; port 0 selects a free port.
-     *
-     * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
-     * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
+     * Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. The
+     * other settings of DNS need this one.
      */
-    public Builder bind(String address) {
-      settings.bind = requireNonNull(address, "address");
-      return this;
-    }
-
-    /**
-     * The address that peers and callers connect to, written as for {@link #bind}. Default: the
-     * bound address, or a private address of this host if all are bound. Without gossip, the
-     * default is the address from which this host reaches Consul.
-     */
-    public Builder advertise(String address) {
-      settings.advertise = requireNonNull(address, "address");
-      return this;
-    }
-
-    /**
-     * Where registrations, known peers and rotated keys survive a restart. It is created if
-     * necessary, and needs gossip. Default: nothing is stored.
-     */
-    public Builder dataDirectory(Path directory) {
-      settings.dataDirectory = requireNonNull(directory, "directory");
-      return this;
-    }
-
-    /** Changes further settings of gossip. Its name, label and datacenter hold for all parts. */
-    public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
-      settings.gossip.add(requireNonNull(change, "change"));
-      return this;
+    public Builder dns(String address) {
+      return set(Settings.DNS, address);
     }
 
     /** Adds a DNS server at this port of 127.0.0.1, UDP and TCP; 0 selects a free port. */
@@ -507,82 +576,320 @@ public final class Paceline implements AutoCloseable {
       return dns("127.0.0.1:" + Arguments.uint16("DNS port", port));
     }
 
-    /** Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. */
-    public Builder dns(String address) {
-      settings.dnsBind = requireNonNull(address, "address");
-      return this;
+    /** Also serves DNS over TLS at this address. The default port is 853. */
+    public Builder dnsTls(String address) {
+      return set(Settings.DNS_TLS, address);
+    }
+
+    /** Sets the PEM file with the certificate chain for {@link #dnsTls}. */
+    public Builder dnsTlsCertFile(Path file) {
+      return set(Settings.DNS_TLS_CERT_FILE, file);
+    }
+
+    /** Sets the PEM file with the private key for {@link #dnsTls}. */
+    public Builder dnsTlsKeyFile(Path file) {
+      return set(Settings.DNS_TLS_KEY_FILE, file);
+    }
+
+    /** Sets the domains that the DNS server answers for. Default: {@code consul}. */
+    public Builder dnsDomain(String... domains) {
+      return set(Settings.DNS_DOMAIN, List.of(domains));
+    }
+
+    /** Omits instances that have a warning from DNS responses. Default: false. */
+    public Builder dnsOnlyPassing(boolean on) {
+      return set(Settings.DNS_ONLY_PASSING, on);
+    }
+
+    /** Sets how long clients may cache the records of a node. Default: zero. */
+    public Builder dnsNodeTtl(Duration ttl) {
+      return set(Settings.DNS_NODE_TTL, ttl);
     }
 
     /**
-     * Changes further settings of the DNS server, and adds one at 127.0.0.1:8600 if there is none.
-     * Its node, datacenter and round-trip times are always those of the member.
+     * Sets how long clients may cache the records of a service, of those with a prefix such as
+     * {@code web*}, or with {@code *} of all. Default: zero.
      */
-    public Builder dns(UnaryOperator<DnsConfig.Builder> change) {
-      settings.dns.add(requireNonNull(change, "change"));
-      return this;
+    public Builder dnsServiceTtl(String service, Duration ttl) {
+      return put(Settings.DNS_SERVICE_TTL, service, ttl);
     }
 
-    /** Adds multicast DNS, which needs gossip. */
-    public Builder mdns(MdnsConfig config) {
-      settings.mdns = requireNonNull(config, "config");
-      return this;
+    /** Sets how long clients may cache NXDOMAIN and empty responses. Default: zero. */
+    public Builder dnsNegativeTtl(Duration ttl) {
+      return set(Settings.DNS_NEGATIVE_TTL, ttl);
     }
+
+    /** Sets whether DNS answers from a stale catalog, or responds with SERVFAIL. Default: true. */
+    public Builder dnsAllowStale(boolean allowed) {
+      return set(Settings.DNS_ALLOW_STALE, allowed);
+    }
+
+    /** Sets how long DNS answers from a stale catalog. Default: ten years. */
+    public Builder dnsMaxStale(Duration time) {
+      return set(Settings.DNS_MAX_STALE, time);
+    }
+
+    /** Forwards queries for other domains to these {@code HOST[:PORT]}. Default: none. */
+    public Builder dnsRecursor(String... servers) {
+      return set(Settings.DNS_RECURSOR, List.of(servers));
+    }
+
+    /** Accepts DNS UPDATE with the TSIG keys in these files from {@code tsig-keygen}. */
+    public Builder dnsUpdateKeyFile(Path... files) {
+      return set(Settings.DNS_UPDATE_KEY_FILE, List.of(files));
+    }
+
+    /** Sets the lease of a DNS UPDATE that requests none; zero means no end. Default: 2 hours. */
+    public Builder dnsUpdateLease(Duration lease) {
+      return set(Settings.DNS_UPDATE_LEASE, lease);
+    }
+
+    /** Limits the records of one type in a response; 0 means no limit. Default: 100. */
+    public Builder dnsRecordLimit(int count) {
+      return set(Settings.DNS_RECORD_LIMIT, count);
+    }
+
+    /** Adds the tags and metadata of a service to its TXT records. Default: false. */
+    public Builder dnsTxtTagsAndMeta(boolean on) {
+      return set(Settings.DNS_TXT_TAGS_AND_META, on);
+    }
+
+    /** Answers with the instances that are nearest to the client. Default: false. */
+    public Builder dnsNear(boolean on) {
+      return set(Settings.DNS_NEAR, on);
+    }
+
+    /**
+     * Limits the UDP responses per second to one public network; 0 means no limit. Default: 1000.
+     */
+    public Builder dnsRateLimit(int count) {
+      return set(Settings.DNS_RATE_LIMIT, count);
+    }
+
+    /** Adds multicast DNS on the networks that have these addresses of the host. */
+    public Builder mdns(String... addresses) {
+      return set(Settings.MDNS, List.of(addresses));
+    }
+
+    /** Publishes these services of the member by {@link #mdns}. */
+    public Builder mdnsPublish(String... services) {
+      return set(Settings.MDNS_PUBLISH, List.of(services));
+    }
+
+    /** Imports these service types, such as {@code _ipp._tcp}, from {@link #mdns}. */
+    public Builder mdnsBrowse(String... types) {
+      return set(Settings.MDNS_BROWSE, List.of(types));
+    }
+
+    // ---- Consul ----
 
     /**
      * Adds Consul's servers, {@code [https://]HOST[:PORT]} each. The local services are registered
-     * there, and the catalog has Consul's services, from stale reads. Unreachable servers only
-     * delay that.
+     * there, and the catalog has Consul's services. Unreachable servers only delay that. The other
+     * settings of Consul need this one.
      *
-     * <p>Gossip then runs only if {@link #join}, {@link #keyFile}, {@link #key}, {@link #bind} or
-     * {@link #gossip} is called too. Without it, no gossip port is opened, and it takes a minute or
-     * two instead of seconds until a crashed process is critical in Consul.
+     * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind}, {@link #consulLan}
+     * or {@link #gossip} is called too. Without it, no gossip port is opened, and it takes a minute
+     * or two instead of seconds until a crashed process is critical in Consul.
      */
     public Builder consul(String... servers) {
-      settings.consulServers = List.of(servers);
-      return this;
+      return set(Settings.CONSUL, List.of(servers));
     }
 
-    /** The ACL token for Consul's servers. Default: none. */
+    /** Sets the file with the ACL token for Consul. It is reloaded when it changes. */
+    public Builder consulTokenFile(Path file) {
+      return set(Settings.CONSUL_TOKEN_FILE, file);
+    }
+
+    /** Sets the ACL token for Consul instead of {@link #consulTokenFile}. Default: none. */
     public Builder consulToken(ConsulToken token) {
-      settings.consulToken = requireNonNull(token, "token");
+      return set(Settings.CONSUL_TOKEN, token);
+    }
+
+    /** Verifies Consul's servers with the CAs in this PEM file. Default: those of the JVM. */
+    public Builder consulCaFile(Path file) {
+      return set(Settings.CONSUL_CA_FILE, file);
+    }
+
+    /** Sets the PEM file with the client certificate for Consul's servers. */
+    public Builder consulCertFile(Path file) {
+      return set(Settings.CONSUL_CERT_FILE, file);
+    }
+
+    /** Sets the PEM file with the private key of {@link #consulCertFile}. */
+    public Builder consulKeyFile(Path file) {
+      return set(Settings.CONSUL_KEY_FILE, file);
+    }
+
+    /** Sets the name that the servers' certificates must have. Default: that of each address. */
+    public Builder consulTlsServerName(String name) {
+      return set(Settings.CONSUL_TLS_SERVER_NAME, name);
+    }
+
+    /** Sets where the instances of {@link Paceline#catalog} come from. Default: {@code BOTH}. */
+    public Builder catalogSource(ServiceSource source) {
+      return set(Settings.CATALOG_SOURCE, source);
+    }
+
+    /**
+     * Names the services that have instances in both gossip and Consul: names, prefixes such as
+     * {@code web*}, or {@code *}. Default: none.
+     */
+    public Builder consulMerge(String... services) {
+      return set(Settings.CONSUL_MERGE, List.of(services));
+    }
+
+    /** Sets the mode in which Consul's catalog is read. Default: {@code STALE}. */
+    public Builder consulConsistency(ReadConsistency mode) {
+      return set(Settings.CONSUL_CONSISTENCY, mode);
+    }
+
+    /** Sets how far a server may lag behind its leader. Default: 30 seconds. */
+    public Builder consulMaxStale(Duration time) {
+      return set(Settings.CONSUL_MAX_STALE, time);
+    }
+
+    /**
+     * Sets whether to register the local services in Consul, and to mark dead peers critical there.
+     * It needs a token with write access. Default: true.
+     */
+    public Builder consulRegister(boolean register) {
+      return set(Settings.CONSUL_REGISTER, register);
+    }
+
+    /** Joins the LAN gossip pool of Consul's servers, as a Consul client does. Default: false. */
+    public Builder consulLan(boolean on) {
+      return set(Settings.CONSUL_LAN, on);
+    }
+
+    // ---- Other datacenters ----
+
+    /** Links this datacenter to the members of others at these WAN addresses. */
+    public Builder wanJoin(String... addresses) {
+      return set(Settings.WAN_JOIN, List.of(addresses));
+    }
+
+    /** Rejects the links of these datacenters, and forgets their services. */
+    public Builder wanUnlink(String... datacenters) {
+      return set(Settings.WAN_UNLINK, List.of(datacenters));
+    }
+
+    /**
+     * Lets other datacenters import these services: {@code web}, {@code web*}, {@code *} or {@code
+     * tag:public}. With a suffix, as in {@code web@berlin}, only that datacenter may.
+     */
+    public Builder wanExport(String... services) {
+      return set(Settings.WAN_EXPORT, List.of(services));
+    }
+
+    /** Imports these services at the start; {@code *} means all. Default: each at its first use. */
+    public Builder wanImport(String... services) {
+      return set(Settings.WAN_IMPORT, List.of(services));
+    }
+
+    /** Sets the address for links between datacenters. Default: port 8302 of {@link #bind}. */
+    public Builder wanBind(String address) {
+      return set(Settings.WAN_BIND, address);
+    }
+
+    /** Sets the address that other datacenters connect to. Default: that of {@link #wanBind}. */
+    public Builder wanAdvertise(String address) {
+      return set(Settings.WAN_ADVERTISE, address);
+    }
+
+    /** Sets the PEM file with the CA of all gateways. Links beyond loopback require it. */
+    public Builder wanCaFile(Path file) {
+      return set(Settings.WAN_CA_FILE, file);
+    }
+
+    /** Sets the PEM file with this member's certificate as a gateway. */
+    public Builder wanCertFile(Path file) {
+      return set(Settings.WAN_CERT_FILE, file);
+    }
+
+    /** Sets the PEM file with the private key of {@link #wanCertFile}. */
+    public Builder wanKeyFile(Path file) {
+      return set(Settings.WAN_KEY_FILE, file);
+    }
+
+    /** Requires the name {@code gateway.DATACENTER.paceline} in a gateway's certificate. */
+    public Builder wanVerifyNames(boolean on) {
+      return set(Settings.WAN_VERIFY_NAMES, on);
+    }
+
+    /** Connects only to the addresses of {@link #wanJoin}, and not to other gateways. */
+    public Builder wanJoinOnly(boolean on) {
+      return set(Settings.WAN_JOIN_ONLY, on);
+    }
+
+    /**
+     * Sets how long the instances of an unreachable datacenter are kept. Default: the setting of
+     * the gateway, or 15 minutes.
+     */
+    public Builder wanStaleTime(Duration time) {
+      return set(Settings.WAN_STALE_TIME, time);
+    }
+
+    /**
+     * Fails over only to these datacenters, in this order. Default: the setting of the gateway, or
+     * all datacenters, the nearest first.
+     */
+    public Builder wanFailover(String... datacenters) {
+      return set(Settings.WAN_FAILOVER, List.of(datacenters));
+    }
+
+    // ---- Only in Java ----
+
+    /** Adds a source of seeds of your own, beside those of {@link #join} and of earlier calls. */
+    public Builder seedProvider(SeedProvider provider) {
+      custom.seedProviders.add(requireNonNull(provider, "provider"));
       return this;
     }
 
-    /** Changes how Consul is used, and adds the server 127.0.0.1:8500 if there is none. */
-    public Builder consul(UnaryOperator<AgentlessConfig.Builder> change) {
-      settings.consul.add(requireNonNull(change, "change"));
+    /** Changes what has no setting in the configuration of gossip, such as a timer or a hook. */
+    public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
+      custom.gossip.add(requireNonNull(change, "change"));
       return this;
     }
 
     /**
-     * Takes settings from the agent's environment variables. They replace those of earlier calls,
-     * so call it last. An empty variable counts as absent. Each of these has the prefix {@code
-     * PACELINE_}:
-     *
-     * <ul>
-     *   <li>{@code NODE}, {@code DC}, {@code ADVERTISE};
-     *   <li>gossip: {@code BIND}, {@code JOIN}, {@code KEY_FILE}, {@code DATA_DIR}, {@code
-     *       CLUSTER}, {@code TAG}, {@code PROFILE}, {@code ALLOW}, {@code ALLOW_UNENCRYPTED};
-     *   <li>{@code DNS}, {@code DNS_DOMAIN};
-     *   <li>{@code CONSUL}, {@code CONSUL_REGISTER}, {@code CONSUL_TOKEN_FILE}, {@code
-     *       CONSUL_CA_FILE}, {@code CONSUL_CERT_FILE}, {@code CONSUL_KEY_FILE}, {@code
-     *       CONSUL_TLS_SERVER_NAME}.
-     * </ul>
-     *
-     * <p>Consul's token may also be in {@code CONSUL_HTTP_TOKEN_FILE} or {@code CONSUL_HTTP_TOKEN}.
-     * A setting without a variable keeps this builder's default, not the agent's.
+     * Changes what has no setting in the configuration of the DNS server, and adds one at
+     * 127.0.0.1:8600 if there is none. Its node, datacenter and round-trip times are always those
+     * of the member.
+     */
+    public Builder dns(UnaryOperator<DnsConfig.Builder> change) {
+      custom.dns.add(requireNonNull(change, "change"));
+      return values.has(Settings.DNS) ? this : dns(Settings.DNS_PORT);
+    }
+
+    /** Changes what has no setting in the connections to {@link #consul}, such as a timeout. */
+    public Builder consulConnection(UnaryOperator<ConsulConfig.Builder> change) {
+      custom.consulConnection.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /** Changes which services of {@link #consul} are followed, and for how long. */
+    public Builder consulReads(UnaryOperator<ConsulCatalogConfig.Builder> change) {
+      custom.consulReads.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /**
+     * Takes settings from the environment: {@code PACELINE_WAN_JOIN} for {@link #wanJoin}, and so
+     * on. They replace those of earlier calls, so call it last. An empty variable counts as absent.
+     * If no token for Consul is set, it may be in {@code CONSUL_HTTP_TOKEN_FILE} or {@code
+     * CONSUL_HTTP_TOKEN}.
      *
      * @throws IllegalArgumentException naming a variable that is invalid, or that has the prefix
-     *     but is not read, such as {@code PACELINE_HTTP}
-     * @throws IOException if Consul's token file or a TLS file cannot be used
+     *     but is no setting of this builder, such as {@code PACELINE_HTTP}
      */
-    public Builder environment() throws IOException {
+    public Builder environment() {
       return environment(System.getenv());
     }
 
     /** Like {@link #environment()}, with these variables instead of the process's. */
-    public Builder environment(Map<String, String> variables) throws IOException {
-      Variables.read(variables, settings);
+    public Builder environment(Map<String, String> variables) {
+      Variables.read(variables, values);
       return this;
     }
 
@@ -593,7 +900,7 @@ public final class Paceline implements AutoCloseable {
      * components in order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
-      settings.shutdownHook = value;
+      shutdownHook = value;
       return this;
     }
 
@@ -605,7 +912,7 @@ public final class Paceline implements AutoCloseable {
      * @throws IOException if the key file is unusable, or this host lacks a configured address
      */
     public void validate() throws IOException {
-      Settings.Resolved unused = settings.resolve();
+      MemberConfig unused = Resolver.resolve(values, custom);
     }
 
     /**
@@ -615,7 +922,7 @@ public final class Paceline implements AutoCloseable {
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();
-      return new Paceline(settings.resolve(), settings.shutdownHook);
+      return new Paceline(Resolver.resolve(values, custom), shutdownHook);
     }
 
     /**

@@ -200,7 +200,7 @@ class EntryPointTest {
               .bind("127.0.0.1:0")
               .join("127.0.0.1:" + caller.node().address().getPort())
               .consul("127.0.0.1:1")
-              .consul(consul -> consul.register(false))
+              .consulRegister(false)
               .start();
       CompletableFuture<Object> duringDrain = new CompletableFuture<>();
       try (closing) {
@@ -255,10 +255,10 @@ class EntryPointTest {
   @Test
   void default_name_survives_a_restart_with_a_data_directory() throws IOException {
     String name;
-    try (Paceline paceline = member().dataDirectory(directory).start()) {
+    try (Paceline paceline = member().dataDir(directory).start()) {
       name = paceline.name();
     }
-    try (Paceline again = member().dataDirectory(directory).start()) {
+    try (Paceline again = member().dataDir(directory).start()) {
       assertThat(again.name()).isEqualTo(name);
     }
   }
@@ -266,7 +266,7 @@ class EntryPointTest {
   @Test
   void consul_alone_rejects_what_needs_gossip() throws IOException {
     assertThatIllegalArgumentException()
-        .isThrownBy(consulAlone().dataDirectory(directory)::start)
+        .isThrownBy(consulAlone().dataDir(directory)::start)
         .withMessageContaining("needs gossip");
     try (Paceline paceline = consulAlone().prepare()) {
       assertThatIllegalStateException().isThrownBy(paceline::node);
@@ -277,7 +277,7 @@ class EntryPointTest {
   @Interop
   void consul_alone_gets_services_and_their_health_until_the_close() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev()) {
-      try (Paceline paceline = Paceline.builder().name("a").consul(consul.http()).start()) {
+      try (Paceline paceline = Paceline.builder().node("a").consul(consul.http()).start()) {
         paceline.register(
             ServiceInstance.builder("web").port(8080).build(),
             HealthCheck.ttl(Duration.ofHours(1)).build());

@@ -9,7 +9,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.ConsulProcess;
@@ -17,7 +16,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +52,12 @@ class PacelineTest {
 
   @Test
   void no_member_denies_a_type_that_is_browsed_on_a_link_that_is_down() throws Exception {
-    MdnsConfig noLink =
-        MdnsConfig.builder(InetAddress.getByName("192.0.2.77"))
-            .browse(List.of("_ipp._tcp"))
-            .build();
     try (Paceline a = member(gossip("a")).start()) {
-      try (Paceline b = member(gossip("b").seeds(address(a))).mdns(noLink).prepare()) {
+      try (Paceline b =
+          member(gossip("b").seeds(address(a)))
+              .mdns("192.0.2.77")
+              .mdnsBrowse("_ipp._tcp")
+              .prepare()) {
         assertThat(b.catalog().lookup("ipp").freshness().reason()).contains("imports of b");
         b.activate();
         b.node().setTags(Map.of("role", "browser")).join();

@@ -247,6 +247,7 @@ final class ServiceCatalogContractTest {
   private static Paceline.Builder withConsul() throws IOException {
     return Paceline.builder()
         .consul(consul().http())
-        .consul(use -> use.reads(SHORT_IDLE).register(false));
+        .consulReads(reads -> SHORT_IDLE.toBuilder())
+        .consulRegister(false);
   }
 }

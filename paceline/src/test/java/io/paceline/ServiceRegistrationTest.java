@@ -43,7 +43,7 @@ class ServiceRegistrationTest {
   void after_a_restart_on_other_ports_no_stored_instance_remains(@TempDir Path directory)
       throws IOException {
     for (int port : List.of(9010, 9020)) {
-      try (Paceline run = member().dataDirectory(directory).start()) {
+      try (Paceline run = member().dataDir(directory).start()) {
         run.register("web", port);
         run.register("web", port + 1);
         assertThat(ports(run)).containsExactly(port, port + 1);

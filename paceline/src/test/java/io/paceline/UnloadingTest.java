@@ -103,10 +103,9 @@ class UnloadingTest {
     public Boolean call() throws Exception {
       Set<Thread> before = Thread.getAllStackTraces().keySet();
       Path data = Path.of(System.getProperty("data"));
-      try (Paceline a = member().dataDirectory(data).dns(0).start();
+      try (Paceline a = member().dataDir(data).dns(0).start();
           Paceline b = member().join("localhost:" + a.node().address().getPort()).start();
-          Paceline c =
-              Paceline.builder().consul("127.0.0.1:1").consul(use -> use.register(false)).start()) {
+          Paceline c = Paceline.builder().consul("127.0.0.1:1").consulRegister(false).start()) {
         int port = a.dns().orElseThrow().address().getPort();
         a.register(
             ServiceInstance.builder("web").port(port).build(),

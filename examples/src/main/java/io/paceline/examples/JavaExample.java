@@ -59,12 +59,12 @@ public final class JavaExample {
     // region start
     Paceline paceline =
         Paceline.builder()
-            .name("orders-1")
+            .node("orders-1")
             .join(seeds)
             .key(key)
-            .dataDirectory(directory)
-            .gossip(gossip -> gossip.tag("role", "orders"))
-            .dns(dns -> dns.domain("shop.internal"))
+            .dataDir(directory)
+            .tag("role", "orders")
+            .gossip(gossip -> gossip.leaveTimeout(Duration.ofSeconds(10)))
             .start();
     // endregion
     return paceline;

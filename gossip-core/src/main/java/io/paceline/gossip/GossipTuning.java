@@ -20,6 +20,25 @@ import java.util.Optional;
 @AutoValue
 public abstract class GossipTuning {
 
+  /** The presets, for a choice by name. */
+  public enum Profile {
+    /** The timing of {@link GossipTuning#lan}. */
+    LAN,
+    /** The timing of {@link GossipTuning#wan}. */
+    WAN,
+    /** The timing of {@link GossipTuning#local}. */
+    LOCAL;
+
+    /** Returns a builder with this preset. */
+    public Builder tuning() {
+      return switch (this) {
+        case LAN -> lan();
+        case WAN -> wan();
+        case LOCAL -> local();
+      };
+    }
+  }
+
   GossipTuning() {}
 
   /** A builder with the default timing, that of {@link #lan}. */

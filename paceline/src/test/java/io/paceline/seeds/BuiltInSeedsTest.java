@@ -166,9 +166,8 @@ class BuiltInSeedsTest {
 
   @Test
   void beyond_loopback_mdns_needs_a_key_or_a_label() throws IOException {
-    Paceline.Builder open =
-        Paceline.builder().join("mdns").bind(":0").gossip(gossip -> gossip.allowUnencrypted(true));
+    Paceline.Builder open = Paceline.builder().join("mdns").bind(":0").allowUnencrypted(true);
     assertThatIllegalArgumentException().isThrownBy(open::validate).withMessageContaining("label");
-    open.gossip(gossip -> gossip.label("lab")).validate();
+    open.cluster("lab").validate();
   }
 }

@@ -202,8 +202,8 @@ public final class TestCluster implements AutoCloseable {
     }
     Paceline.Builder builder =
         Paceline.builder()
-            .name(name)
-            .datacenter(
+            .node(name)
+            .dc(
                 nodes.isEmpty()
                     ? Paceline.DEFAULT_DATACENTER
                     : nodes.get(0).paceline().datacenter())

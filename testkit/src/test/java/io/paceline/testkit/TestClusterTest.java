@@ -200,7 +200,7 @@ class TestClusterTest {
   @Test
   void an_application_outlives_its_clusters_and_remembers_nothing() throws IOException {
     Paceline.Builder builder =
-        Paceline.builder().datacenter("paris").join("seeds.example.net", "srv:seeds.example.net");
+        Paceline.builder().dc("paris").join("seeds.example.net", "srv:seeds.example.net");
     TestCluster.isolate(builder);
     Paceline application = builder.start();
     try {

@@ -16,7 +16,7 @@ import org.springframework.cloud.client.ServiceInstance;
 /** Reads the instances that are eligible for traffic, for both discovery clients. Thread-safe. */
 final class CatalogReader {
   /** Lists the members or Consul's servers. A gateway must not create a route to it. */
-  private static final String MEMBERS = "consul";
+  static final String MEMBERS = "consul";
 
   private final ServiceCatalog catalog;
   private final ServiceChoosers choosers;

@@ -1,5 +1,6 @@
 package io.paceline.spring;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
@@ -17,20 +18,27 @@ import java.util.Map;
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
   /** Takes the constants of Actuator, whose type differs between Spring Boot 3 and 4. */
-  static <S> NodeHealth<S> of(
-      PacelineLifecycle lifecycle, PacelineProperties properties, S up, S unknown, S down) {
+  static <S> NodeHealth<S> of(PacelineLifecycle lifecycle, S up, S unknown, S down) {
     if (!lifecycle.isRunning()) {
       return new NodeHealth<>(down, Map.of("reason", "the application context is stopped"));
     }
-    GossipNode node = lifecycle.paceline().node();
+    Paceline paceline = lifecycle.paceline();
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("name", paceline.name());
+    details.put(
+        "services",
+        paceline.catalog().snapshot().services().stream()
+            .filter(view -> !view.service().equals(CatalogReader.MEMBERS))
+            .count());
+    if (!paceline.hasGossip()) {
+      return new NodeHealth<>(up, details);
+    }
+    GossipNode node = paceline.node();
     List<Member> members = node.members();
     long alive = members.stream().filter(member -> member.status().isUp()).count();
-    Map<String, Object> details = new LinkedHashMap<>();
-    details.put("name", node.name());
     details.put("up", alive);
     details.put("suspect", members.stream().filter(Member::suspect).count());
     details.put("failed", members.stream().filter(m -> m.status() == MemberStatus.FAILED).count());
-    details.put("services", node.catalog().snapshot().services().size());
     var winner =
         node.nameConflictWinner()
             .map(at -> HostAndPort.parse(at.getAddress().getHostAddress(), at.getPort()));
@@ -39,7 +47,7 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
           "reason", "the name " + node.name() + " belongs to the process at " + winner.get());
       return new NodeHealth<>(down, details);
     }
-    if (!properties.seeds().isEmpty() && alive <= 1) {
+    if (lifecycle.hasSeeds() && alive <= 1) {
       details.put("reason", "no peer is alive");
       return new NodeHealth<>(unknown, details);
     }

@@ -1,5 +1,6 @@
 package io.paceline.spring;
 
+import io.paceline.settings.Settings;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -10,9 +11,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Creates the application's node, and ties its instances to the application's readiness. */
 @AutoConfiguration
@@ -25,20 +28,20 @@ public class PacelineAutoConfiguration {
   @Bean
   PacelineLifecycle pacelineLifecycle(
       ApplicationContext context,
-      PacelineProperties properties,
       ObjectProvider<PacelineCustomizer> customizers,
       @Value("${spring.application.name:application}") String application) {
-    PacelineProperties used = properties;
+    Environment environment = context.getEnvironment();
+    boolean isTest = TestIsolation.appliesTo(environment);
+    MemberProperties properties =
+        isTest
+            ? TestIsolation.properties(environment)
+            : new MemberProperties(environment, ConfigurationPropertySources.get(environment));
     List<PacelineCustomizer> changes = customizers.orderedStream().toList();
-    if (TestIsolation.appliesTo(context.getEnvironment())) {
-      TestIsolation test = new TestIsolation(context.getEnvironment());
-      used = test.properties();
-      if (!test.choosesItsCluster()) {
-        LOG.info("this test joins no cluster; set paceline.seeds in its properties to join one");
-        changes = List.of();
-      }
+    if (isTest && !properties.isSet(Settings.JOIN)) {
+      LOG.info("this test joins no cluster; set paceline.join in its properties to join one");
+      changes = List.of();
     }
-    return new PacelineLifecycle(context, new NodeFactory(used, application, changes)::prepare);
+    return new PacelineLifecycle(context, new NodeFactory(properties, application, changes));
   }
 
   @Bean

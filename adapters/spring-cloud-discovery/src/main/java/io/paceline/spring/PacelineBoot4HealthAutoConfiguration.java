@@ -25,10 +25,9 @@ public class PacelineBoot4HealthAutoConfiguration {
   @Bean
   @ConditionalOnEnabledHealthIndicator("paceline")
   @ConditionalOnMissingBean(name = "pacelineHealthIndicator")
-  HealthIndicator pacelineHealthIndicator(
-      PacelineLifecycle lifecycle, PacelineProperties properties) {
+  HealthIndicator pacelineHealthIndicator(PacelineLifecycle lifecycle) {
     return () -> {
-      var health = NodeHealth.of(lifecycle, properties, Status.UP, Status.UNKNOWN, Status.DOWN);
+      var health = NodeHealth.of(lifecycle, Status.UP, Status.UNKNOWN, Status.DOWN);
       return Health.status(health.status()).withDetails(health.details()).build();
     };
   }

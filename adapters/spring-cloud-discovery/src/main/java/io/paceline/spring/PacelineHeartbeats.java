@@ -40,7 +40,9 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
     if (executor == null) {
       Paceline paceline = lifecycle.paceline();
       executor = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
-      subscriptions.add(paceline.node().listen(this, executor));
+      if (paceline.hasGossip()) {
+        subscriptions.add(paceline.node().listen(this, executor));
+      }
       subscriptions.add(paceline.catalog().watchLoaded(snapshot -> beat(), executor));
     }
   }

@@ -31,7 +31,7 @@ public final class PacelineLifecycle
         DisposableBean,
         ApplicationListener<ContextClosedEvent> {
   private final ApplicationContext context;
-  private final Supplier<Paceline> factory;
+  private final NodeFactory factory;
 
   // Written under the lock.
   private volatile @Nullable Paceline current;
@@ -41,10 +41,7 @@ public final class PacelineLifecycle
   private boolean closing;
   private List<RegisteredService> lastServices = List.of();
 
-  /**
-   * @param factory {@linkplain Paceline.Builder#prepare prepares} a new node
-   */
-  PacelineLifecycle(ApplicationContext context, Supplier<Paceline> factory) {
+  PacelineLifecycle(ApplicationContext context, NodeFactory factory) {
     this.context = context;
     this.factory = factory;
   }
@@ -64,6 +61,11 @@ public final class PacelineLifecycle
       requireNotStopped();
       return open(); // a bean needs it before the first start
     }
+  }
+
+  /** Whether the properties name seeds, so that the node is expected to have peers. */
+  boolean hasSeeds() {
+    return factory.hasSeeds();
   }
 
   private void requireNotStopped() {
@@ -102,7 +104,7 @@ public final class PacelineLifecycle
   private Paceline open() {
     Paceline paceline = current;
     if (paceline == null) {
-      paceline = factory.get();
+      paceline = factory.prepare();
       restore(paceline);
       paceline.activate();
       current = paceline;

@@ -1,12 +1,11 @@
 package io.paceline.spring;
 
+import io.paceline.settings.Setting;
+import io.paceline.settings.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -15,8 +14,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Keeps a {@code SpringBootTest} out of the clusters that the application's configuration names,
- * and out of the one on the developer's host. Addresses count only if the test itself sets them.
+ * Keeps a {@code SpringBootTest} out of the clusters and the Consul servers that the application's
+ * configuration names, and out of the cluster on the developer's host. Addresses count only if the
+ * test itself sets them.
  */
 final class TestIsolation {
   private static final String MARKER =
@@ -26,37 +26,33 @@ final class TestIsolation {
   private static final Set<String> TEST_SOURCES =
       Set.of("Inlined Test Properties", "Dynamic Test Properties", "test");
 
-  private static final ConfigurationPropertyName SEEDS = name("seeds");
+  /** Every other setting is ignored, so that a new one cannot connect a test by mistake. */
+  private static final Set<Setting<?>> HARMLESS =
+      Set.of(
+          Settings.NODE,
+          Settings.DC,
+          Settings.TAG,
+          Settings.CLUSTER,
+          Settings.PROFILE,
+          Settings.RECONNECT_TIMEOUT);
 
-  /** The data directory has the addresses of earlier peers. */
-  private static final List<ConfigurationPropertyName> ADDRESSES =
-      Stream.of("seeds", "bind", "advertise", "wan", "data-directory")
-          .map(TestIsolation::name)
-          .toList();
-
-  private final Binder binder;
-
-  TestIsolation(Environment environment) {
-    List<ConfigurationPropertySource> sources = new ArrayList<>();
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-      sources.add(isOfTest(source) ? source : source.filter(name -> !isAddress(name)));
-    }
-    sources.add(new MapConfigurationPropertySource(Map.of("paceline.bind", "127.0.0.1:0")));
-    binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
-  }
+  private TestIsolation() {}
 
   static boolean appliesTo(Environment environment) {
     return environment.containsProperty(MARKER);
   }
 
   /** The application's properties with the test's addresses; by default a free loopback port. */
-  PacelineProperties properties() {
-    return binder.bindOrCreate("paceline", PacelineProperties.class);
-  }
-
-  /** Whether the test sets the seeds, even to none. */
-  boolean choosesItsCluster() {
-    return binder.bind(SEEDS.toString(), String[].class).isBound();
+  static MemberProperties properties(Environment environment) {
+    List<ConfigurationPropertyName> harmless =
+        HARMLESS.stream().map(one -> ConfigurationPropertyName.of(one.property())).toList();
+    List<ConfigurationPropertySource> sources = new ArrayList<>();
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      sources.add(isOfTest(source) ? source : source.filter(name -> isAmong(harmless, name)));
+    }
+    sources.add(
+        new MapConfigurationPropertySource(Map.of(Settings.BIND.property(), "127.0.0.1:0")));
+    return new MemberProperties(environment, sources);
   }
 
   private static boolean isOfTest(ConfigurationPropertySource source) {
@@ -64,11 +60,8 @@ final class TestIsolation {
         && TEST_SOURCES.contains(origin.getName());
   }
 
-  private static boolean isAddress(ConfigurationPropertyName name) {
-    return ADDRESSES.stream().anyMatch(one -> one.equals(name) || one.isAncestorOf(name));
-  }
-
-  private static ConfigurationPropertyName name(String property) {
-    return ConfigurationPropertyName.of("paceline." + property);
+  private static boolean isAmong(
+      List<ConfigurationPropertyName> names, ConfigurationPropertyName name) {
+    return names.stream().anyMatch(one -> one.equals(name) || one.isAncestorOf(name));
   }
 }

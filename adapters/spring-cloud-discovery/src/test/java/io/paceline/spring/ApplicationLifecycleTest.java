@@ -150,7 +150,7 @@ class ApplicationLifecycleTest {
       CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
       try (var context =
           orders(
-                  "paceline.seeds=127.0.0.1:" + caller.node().address().getPort(),
+                  "paceline.join=127.0.0.1:" + caller.node().address().getPort(),
                   "paceline.drain-delay=0s")
               .initializers(
                   (GenericApplicationContext it) ->

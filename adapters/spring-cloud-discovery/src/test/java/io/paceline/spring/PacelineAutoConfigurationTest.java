@@ -84,8 +84,8 @@ class PacelineAutoConfigurationTest {
   @Test
   void a_customizer_changes_the_builder_after_the_properties() {
     runner
-        .withPropertyValues("paceline.name=by-property")
-        .withBean(PacelineCustomizer.class, () -> builder -> builder.name("own"))
+        .withPropertyValues("paceline.node=by-property")
+        .withBean(PacelineCustomizer.class, () -> builder -> builder.node("own"))
         .run(
             context -> {
               Paceline paceline = context.getBean(PacelineLifecycle.class).paceline();
@@ -110,8 +110,7 @@ class PacelineAutoConfigurationTest {
   void a_paused_context_resumes_with_the_name_of_its_data_directory(@TempDir Path directory) {
     boolean canPause = ClassUtils.hasMethod(ConfigurableApplicationContext.class, "pause");
     runner
-        .withPropertyValues(
-            "paceline.data-directory=" + directory, "paceline.registration.port=9090")
+        .withPropertyValues("paceline.data-dir=" + directory, "paceline.registration.port=9090")
         .run(
             context -> {
               PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
@@ -133,7 +132,7 @@ class PacelineAutoConfigurationTest {
     ApplicationContextRunner defaults =
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(PacelineAutoConfiguration.class))
-            .withPropertyValues("paceline.label=side-by-side", "paceline.profile=local");
+            .withPropertyValues("paceline.cluster=side-by-side", "paceline.profile=local");
     defaults.run(
         first ->
             defaults.run(
@@ -153,7 +152,7 @@ class PacelineAutoConfigurationTest {
     ApplicationContextRunner gateway = runner.withPropertyValues("paceline.wan.bind=127.0.0.1:0");
     gateway
         .withPropertyValues(
-            "paceline.tags.dc=west", "paceline.wan.exports=app*", "paceline.registration.port=9090")
+            "paceline.dc=west", "paceline.wan.export=app*", "paceline.registration.port=9090")
         .run(
             west -> {
               int port =
@@ -183,7 +182,7 @@ class PacelineAutoConfigurationTest {
   void an_ipv6_address_and_tags_are_understood() {
     runner
         .withPropertyValues(
-            "paceline.name=n1", "paceline.advertise=[::1]:7000", "paceline.tags.role=web")
+            "paceline.node=n1", "paceline.advertise=[::1]:7000", "paceline.tag.role=web")
         .run(
             context -> {
               GossipNode node = context.getBean(PacelineLifecycle.class).paceline().node();

@@ -80,7 +80,7 @@ class SpringApplicationTest {
       ConfigurableApplicationContext first, String application, String... properties) {
     List<String> all = new ArrayList<>(List.of(properties));
     int port = first.getBean(PacelineLifecycle.class).paceline().node().address().getPort();
-    all.add("paceline.seeds=127.0.0.1:" + port);
+    all.add("paceline.join=127.0.0.1:" + port);
     return start(application, all.toArray(String[]::new));
   }
 

@@ -29,13 +29,14 @@ class StartupFailureAnalyzerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "paceline.bind=10.0.0.1:x, 10.0.0.1:x, paceline.bind",
-    "paceline.bind=0.0.0.0:0, without a key, paceline.allow-unencrypted",
-    "paceline.seeds=203.0.113.1, 203.0.113.1, paceline.bind",
-    "paceline.data-directory=pom.xml, pom.xml, paceline.data-directory",
-    "paceline.wan.stale-time=1s, stale time, paceline.wan",
-    "paceline.wan.ca-file=ca.pem, together, paceline.wan",
-    "paceline.wan.verify-names=true, needs a CA, paceline.wan",
+    "paceline.bind=10.0.0.1:x, paceline.bind: address \"10.0.0.1:x\", paceline.bind",
+    "paceline.bind=0.0.0.0:0, give paceline.allow-unencrypted, paceline.key-file",
+    "paceline.join=203.0.113.1, 203.0.113.1, paceline.bind",
+    "paceline.data-dir=pom.xml, pom.xml, paceline.data-dir",
+    "paceline.wan.stale-time=1s, paceline.wan.stale-time: , Correct",
+    "paceline.wan.ca-file=ca.pem, paceline.wan.key-file must be given together, Correct",
+    "paceline.wan.verify-names=true, needs paceline.wan.ca-file, Correct",
+    "paceline.consul.merge=web, paceline.consul.merge needs paceline.consul, Correct",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
   void names_the_problem_and_the_property_to_change(
@@ -47,8 +48,8 @@ class StartupFailureAnalyzerTest {
   @Test
   void names_a_missing_tls_file(CapturedOutput output) {
     failToStart(
-        "paceline.wan.ca-file=no-ca.pem", "paceline.wan.cert-file=c", "paceline.wan.key-file=k");
-    assertThat(output).containsSubsequence("Description:", "no-ca.pem", "Action:", "wan.ca-file");
+        "paceline.wan.ca-file=ca", "paceline.wan.cert-file=c", "paceline.wan.key-file=no-key.pem");
+    assertThat(output).containsSubsequence("Description:", "no-key.pem", "Action:", "files");
   }
 
   @ParameterizedTest
@@ -65,9 +66,9 @@ class StartupFailureAnalyzerTest {
 
   @Test
   void a_malformed_key_is_not_printed(CapturedOutput output) {
-    failToStart("paceline.keys=se-cret!");
+    failToStart("paceline.key=se-cret!");
     assertThat(output)
-        .containsSubsequence("Description:", "paceline.keys")
+        .containsSubsequence("Description:", "paceline.key")
         .doesNotContain("se-cret");
   }
 

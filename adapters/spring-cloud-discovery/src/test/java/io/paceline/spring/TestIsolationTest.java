@@ -30,13 +30,13 @@ class TestIsolationTest {
   static class Isolated {
     @Bean
     PacelineCustomizer inProduction() {
-      return builder -> builder.datacenter("customized");
+      return builder -> builder.dc("customized");
     }
   }
 
   @BeforeAll
   static void startCluster() throws IOException {
-    cluster = Paceline.builder().datacenter("customized").bind("127.0.0.1:0").start();
+    cluster = Paceline.builder().dc("customized").bind("127.0.0.1:0").start();
   }
 
   @AfterAll
@@ -49,9 +49,10 @@ class TestIsolationTest {
   @SpringBootTest(
       classes = Isolated.class,
       args = {
-        "--paceline.seeds[0]=127.0.0.1:1",
+        "--paceline.join[0]=127.0.0.1:1",
         "--paceline.wan.bind=127.0.0.1:0",
-        "--paceline.tags.role=web"
+        "--paceline.consul=127.0.0.1:1",
+        "--paceline.tag.role=web"
       })
   class WithoutSeeds {
     @Test
@@ -60,6 +61,7 @@ class TestIsolationTest {
       assertThat(paceline.catalog().lookup("billing").isAbsent()).as("waits for no seed").isTrue();
       assertThat(paceline.node().address().getPort()).isNotEqualTo(GossipConfig.DEFAULT_PORT);
       assertThat(paceline.node().wan().address()).isEmpty();
+      assertThat(paceline.consul()).isEmpty();
       assertThat(paceline.node().localMember().tags())
           .containsEntry("role", "web")
           .containsEntry("dc", Paceline.DEFAULT_DATACENTER);
@@ -72,7 +74,7 @@ class TestIsolationTest {
   class WithSeeds {
     @DynamicPropertySource
     static void seeds(DynamicPropertyRegistry properties) {
-      properties.add("paceline.seeds", () -> "127.0.0.1:" + cluster.node().address().getPort());
+      properties.add("paceline.join", () -> "127.0.0.1:" + cluster.node().address().getPort());
     }
 
     @Test

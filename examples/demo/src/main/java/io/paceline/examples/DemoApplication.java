@@ -19,7 +19,7 @@ final class DemoApplication implements AutoCloseable {
 
   /** The entry point of the process. Arguments: NAME SEED PORT PATH. */
   public static void main(String[] args) throws Exception {
-    Paceline paceline = Paceline.builder().name(args[0]).bind("127.0.0.1:0").join(args[1]).start();
+    Paceline paceline = Paceline.builder().node(args[0]).bind("127.0.0.1:0").join(args[1]).start();
     paceline.register(
         ServiceInstance.builder("web")
             .port(Integer.parseInt(args[2]))

@@ -28,7 +28,7 @@ class KilledApplicationTest {
       throws Exception {
     try (Peer agent = Peer.start("agent", List.of());
         Paceline caller =
-            Paceline.builder().name("caller").bind("127.0.0.1:0").join(agent.gossip()).start()) {
+            Paceline.builder().node("caller").bind("127.0.0.1:0").join(agent.gossip()).start()) {
       agent.register("web", 8081);
       SrvQuery dns = new SrvQuery(agent.dns(), "web.service.consul");
       Callable<List<Boolean>> shown =

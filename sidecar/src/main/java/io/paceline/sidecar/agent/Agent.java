@@ -21,6 +21,10 @@ import io.paceline.http.proxy.SessionNode;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
 import io.paceline.kubernetes.PodsConfig;
+import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.LoadedFiles;
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.MetricsApi;
@@ -29,7 +33,7 @@ import io.paceline.sidecar.api.OverviewApi;
 import io.paceline.sidecar.api.OwnerTokenApi;
 import io.paceline.sidecar.api.PageApi;
 import io.paceline.sidecar.options.AgentOptions;
-import io.paceline.sidecar.secrets.FollowedSecrets;
+import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.secrets.OwnerToken;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
@@ -69,7 +73,7 @@ public final class Agent implements AutoCloseable {
   private final Paceline paceline;
   private final Optional<Duration> restartGrace;
   private final AgentPods pods;
-  private final FollowedSecrets secrets;
+  private final LoadedFiles loadedFiles;
   private final Optional<DefinedServices> defined;
   private final HttpApi api;
   private final CertificateMonitor certificates;
@@ -78,15 +82,15 @@ public final class Agent implements AutoCloseable {
   private Agent(AgentOptions options) throws IOException {
     Checked checked = Checked.of(options);
     restartGrace = checked.restartGrace;
-    secrets = options.secrets;
+    loadedFiles = options.files();
     pods = new AgentPods(checked.pods);
     try {
-      paceline = checked.paceline.prepare();
+      paceline = options.paceline().prepare();
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
       paceline.node().listen(new MemberLog(left::countDown));
-      certificates = parts.add(new CertificateMonitor(options.certificates));
-      Optional<Path> data = options.files.dataDirectory();
+      certificates = parts.add(new CertificateMonitor(loadedFiles.certificates()));
+      Optional<Path> data = options.get(Settings.DATA_DIR);
       defined =
           serviceDirectory(options)
               .map(files -> parts.add(DefinedServices.start(files, paceline.registry(), data)));
@@ -130,38 +134,38 @@ public final class Agent implements AutoCloseable {
 
   /** What the options say, with their addresses resolved and their files read. */
   private record Checked(
-      Paceline.Builder paceline,
+      MemberConfig member,
       InetSocketAddress httpBind,
       HttpSecurity httpSecurity,
       ConsulToken defaultToken,
       Optional<Duration> restartGrace,
       Optional<PodsConfig> pods) {
     static Checked of(AgentOptions options) throws IOException {
-      Paceline.Builder paceline = options.paceline();
-      paceline.validate();
+      MemberConfig member = options.member();
       serviceDirectory(options).ifPresent(ServiceDirectory::read);
-      InetSocketAddress http = options.http.bind();
+      InetSocketAddress http = options.httpAddress();
       return new Checked(
-          paceline,
+          member,
           http,
           options.httpSecurity(http.getAddress()),
-          options.consul.defaultToken(),
-          options.cluster.restartGrace(),
+          options.defaultToken(),
+          options.restartGrace(),
           options.pods());
     }
   }
 
   private static Optional<ServiceDirectory> serviceDirectory(AgentOptions options) {
-    CheckTargets targets = options.security.checkTargets();
-    return options.files.serviceDirectory().map(path -> new ServiceDirectory(path, targets));
+    CheckTargets targets = options.checkTargets();
+    return options.get(AgentSettings.SERVICE_DIR).map(path -> new ServiceDirectory(path, targets));
   }
 
   private void followAddresses(AgentOptions options) throws IOException {
     ListenerMonitor monitor = parts.add(new ListenerMonitor());
     DnsServer dns = paceline.dns().orElseThrow();
-    monitor.follow("HTTP", options.http.bindText(), http::address, http::rebind);
-    monitor.follow("DNS", options.dns.bindText(), dns::address, dns::rebind);
-    Optional<String> tls = options.dns.tlsBindText();
+    monitor.follow(
+        "HTTP", options.get(AgentSettings.HTTP).orElseThrow(), http::address, http::rebind);
+    monitor.follow("DNS", options.get(Settings.DNS).orElseThrow(), dns::address, dns::rebind);
+    Optional<String> tls = options.get(Settings.DNS_TLS);
     if (tls.isPresent()) {
       monitor.follow(
           "DNS over TLS", tls.get(), () -> dns.tlsAddress().orElseThrow(), dns::rebindTls);
@@ -170,46 +174,47 @@ public final class Agent implements AutoCloseable {
 
   private HttpApi api(AgentOptions options, Checked checked, OwnerTokenApi owner) {
     GossipNode node = paceline.node();
+    String domain = checked.member.dns().orElseThrow().domain().replaceFirst("\\.$", "");
     HttpApi.Builder api =
         HttpApi.builder(paceline.catalog(), paceline.registry(), node.name())
             .datacenter(paceline.datacenter())
             .version(AgentVersion.text())
             .clientAddress(checked.httpBind.getAddress())
-            .checkTargets(options.security.checkTargets())
+            .checkTargets(options.checkTargets())
             .gossip(node)
             .routes(new AgentProcessApi(this::reload, this::leave)::addTo)
             .routes(new MetricsApi(node, paceline.catalog(), this::otherMetrics)::addTo)
             .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)
-            .routes(
-                new OverviewApi(paceline.catalog(), node.catalog(), options.dns.domain())::addTo)
+            .routes(new OverviewApi(paceline.catalog(), node.catalog(), domain)::addTo)
             .routes(PageApi::addTo);
-    if (options.http.diagnostics()) {
+    if (options.get(AgentSettings.DIAGNOSTICS).isPresent()) {
       api.routes(new DiagnosticsApi()::addTo);
     }
     paceline
         .consul()
         .ifPresent(
-            consul ->
-                api.passThrough(passThrough(consul, checked.defaultToken))
-                    .acls(acls(consul, checked.defaultToken)));
+            consul -> api.passThrough(passThrough(consul, checked)).acls(acls(consul, checked)));
     return api.build();
   }
 
-  private ConsulAcls acls(ConsulIntegration consul, ConsulToken defaultToken) {
+  private ConsulAcls acls(ConsulIntegration consul, Checked checked) {
+    AgentlessConfig config = checked.member.consul().orElseThrow();
     Optional<String> node =
-        consul.ownNode().filter(own -> consul.config().register()).map(RegistrationConfig::node);
+        consul.ownNode().filter(own -> config.register()).map(RegistrationConfig::node);
     return parts.add(
-        new ConsulAcls(consul.servers(), defaultToken, consul.config().showsConsul(), node));
+        new ConsulAcls(consul.servers(), checked.defaultToken, config.showsConsul(), node));
   }
 
   /** Catalog writes go to Consul only if this agent shows their result. */
-  private PassThrough passThrough(ConsulIntegration consul, ConsulToken defaultToken) {
+  private PassThrough passThrough(ConsulIntegration consul, Checked checked) {
+    AgentlessConfig config = checked.member.consul().orElseThrow();
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
     sessionNode.ifPresent(own -> consul.nodeRegistered().thenRun(LoggedTask.of(own::onRegistered)));
-    boolean catalogWrites = consul.config().showsConsul();
+    boolean catalogWrites = config.showsConsul();
     PassThrough passThrough =
-        parts.add(new PassThrough(consul.servers(), defaultToken, catalogWrites, sessionNode));
+        parts.add(
+            new PassThrough(consul.servers(), checked.defaultToken, catalogWrites, sessionNode));
     passThrough.warmUp();
     return passThrough;
   }
@@ -226,7 +231,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private void logHints(AgentOptions options) {
-    if (!options.cluster.hasSeeds()) {
+    if (options.get(Settings.JOIN).isEmpty()) {
       PeerAddress address = PeerAddress.of(paceline.node().localMember().address());
       log.info(
           "no --join given; other agents find this one only with --join {} or 'paceline join {}'",
@@ -237,14 +242,14 @@ public final class Agent implements AutoCloseable {
 
   /** Completes with one message per error. */
   private CompletableFuture<List<String>> reload() {
-    if (defined.isEmpty() && secrets.isEmpty()) {
+    if (defined.isEmpty() && !loadedFiles.hasSecrets()) {
       log.info("nothing to reload: there is no --service-dir, token file or --dns-update-key-file");
     }
     return defined
         .map(DefinedServices::reload)
         .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
         .thenApplyAsync(
-            errors -> Stream.concat(errors.stream(), secrets.reload().stream()).toList(),
+            errors -> Stream.concat(errors.stream(), loadedFiles.reloadSecrets().stream()).toList(),
             SharedThreads.EXECUTOR);
   }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,8 +21,9 @@ final class CertificateMonitor implements AutoCloseable {
   private final OwnedThreads thread = new OwnedThreads("paceline-certificates");
   private final LoggingScheduler executor = new LoggingScheduler(thread);
 
-  CertificateMonitor(Map<String, PemTls> byUse) {
-    this.byUse = byUse;
+  CertificateMonitor(Map<String, PemTls> certificates) {
+    byUse = new TreeMap<>(certificates);
+    byUse.remove("wan");
     for (PemTls files : byUse.values()) {
       executor.scheduleWithFixedDelay(
           () -> files.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);

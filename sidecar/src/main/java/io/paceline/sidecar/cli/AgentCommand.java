@@ -57,13 +57,12 @@ final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, CommandFailure, InterruptedException {
-    options.complete(System.getenv());
+    options.read(System.getenv());
     awaitPreloading(); // until then, SLF4J would hand out substitutes for Logback's loggers
-    options.files.configureLog();
+    options.configureLog();
     OutOfMemoryExit.install();
     ShutdownSignal signal =
-        new ShutdownSignal(
-            options.cluster.leavesOnInterrupt(), options.cluster.leavesOnTerminate());
+        new ShutdownSignal(options.leavesOnInterrupt(), options.leavesOnTerminate());
     @Nullable Agent agent = null;
     try {
       agent = Agent.start(options);

@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
-import io.paceline.sidecar.options.HttpOptions;
+import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;
@@ -21,10 +21,10 @@ final class AgentConnection {
       paramLabel = "[https://]HOST[:PORT]",
       description =
           "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, or "
-              + HttpOptions.DEFAULT_ADDRESS
+              + AgentSettings.HTTP_ADDRESS
               + ")",
-      defaultValue = "${env:PACELINE_HTTP_ADDR:-" + HttpOptions.DEFAULT_ADDRESS + "}")
-  private String address = HttpOptions.DEFAULT_ADDRESS;
+      defaultValue = "${env:PACELINE_HTTP_ADDR:-" + AgentSettings.HTTP_ADDRESS + "}")
+  private String address = AgentSettings.HTTP_ADDRESS;
 
   @Option(
       names = "--http-token-file",
@@ -64,7 +64,7 @@ final class AgentConnection {
   /** An agent has one port for HTTP, whether it speaks TLS or not. */
   private ConsulAddress parsed() {
     try {
-      return ConsulAddress.parse(address, HttpOptions.PORT, HttpOptions.PORT);
+      return ConsulAddress.parse(address, AgentSettings.HTTP_PORT, AgentSettings.HTTP_PORT);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--http-addr: " + e.getMessage(), e);
     }

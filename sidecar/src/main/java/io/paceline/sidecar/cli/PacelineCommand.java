@@ -3,8 +3,8 @@ package io.paceline.sidecar.cli;
 import io.paceline.catalog.ListenException;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.secrets.KeyFileException;
+import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
-import io.paceline.sidecar.options.UnsafeBindException;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.LinkedHashMap;
@@ -115,7 +115,7 @@ public final class PacelineCommand implements Runnable {
   private static int onMisuse(ParameterException misuse, String[] words) {
     CommandLine command = misuse.getCommandLine();
     if (misuse.getCause() instanceof IllegalArgumentException value
-        && misuse.getArgSpec() instanceof OptionSpec option) { // from one of OptionValues
+        && misuse.getArgSpec() instanceof OptionSpec option) { // from a converter
       return report(command, ExitCode.USAGE, option.longestName() + " " + value.getMessage());
     }
     String message =

@@ -2,12 +2,13 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.paceline.sidecar.options.OptionValues;
+import io.paceline.settings.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -22,13 +23,20 @@ final class TagsCommand implements Callable<Integer> {
 
   @Option(
       names = "--set",
-      converter = OptionValues.Pair.class,
+      converter = Pair.class,
       paramLabel = "KEY=VALUE",
       description = "add a tag or change its value; may be repeated")
   private List<Map.Entry<String, String>> set = new ArrayList<>();
 
   @Option(names = "--delete", paramLabel = "KEY", description = "remove a tag; may be repeated")
   private List<String> deleted = new ArrayList<>();
+
+  static final class Pair implements ITypeConverter<Map.Entry<String, String>> {
+    @Override
+    public Map.Entry<String, String> convert(String text) {
+      return ValueType.pair(text);
+    }
+  }
 
   @Override
   public Integer call() throws CommandFailure {

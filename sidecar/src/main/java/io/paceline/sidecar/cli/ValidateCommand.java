@@ -1,5 +1,6 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.settings.Settings;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.OptionSources;
@@ -29,11 +30,11 @@ final class ValidateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    OptionSources sources = options.complete(System.getenv());
-    options.files.configureLog();
+    OptionSources sources = options.read(System.getenv());
+    options.configureLog();
     Agent.check(options);
     PrintWriter out = spec.commandLine().getOut();
-    out.print(sources.yaml(options.cluster.node()));
+    out.print(sources.yaml(options.get(Settings.NODE).orElseThrow()));
     out.flush();
     return ExitCode.OK.status();
   }

@@ -1,46 +1,51 @@
 package io.paceline.sidecar.options;
 
-import io.paceline.AgentlessConfig;
 import io.paceline.Paceline;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.http.access.Rights;
+import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.server.HttpSecurity;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.kubernetes.PodsConfig;
 import io.paceline.secrets.KeyFileException;
-import io.paceline.sidecar.secrets.FollowedSecrets;
+import io.paceline.secrets.SecretFile;
+import io.paceline.secrets.TlsFiles;
+import io.paceline.settings.Customizations;
+import io.paceline.settings.LoadedFiles;
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Resolver;
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import io.paceline.settings.UnsafeBindException;
+import io.paceline.settings.Variables;
+import io.paceline.sidecar.log.AgentLog;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Help.Column;
-import picocli.CommandLine.Help.Column.Overflow;
-import picocli.CommandLine.Help.TextTable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * All options of {@code agent} and {@code validate}, with one mixin for each section of the help.
- * Its methods, and those of the mixins, read files and resolve addresses. They throw {@link
- * IllegalArgumentException} for a wrong value, {@link BindException} for an address that is missing
- * at the moment, and {@link KeyFileException} for an unusable secret. Not thread-safe.
- *
- * <p>An option's description is its only documentation: docs/reference/agent-options.md is
- * generated from it. The first element is a summary that may end in "(default: ...)". Further
- * elements are sentences for {@code --help-all} and that page. Literal text is in single quotes.
+ * The options of {@code agent} and {@code validate}. Its methods read files and resolve addresses.
+ * They throw {@link IllegalArgumentException} for a wrong value, {@link BindException} for an
+ * address that is missing at the moment, and {@link KeyFileException} for an unusable secret. Not
+ * thread-safe.
  */
 @Command(
     abbreviateSynopsis = true,
@@ -51,71 +56,16 @@ import picocli.CommandLine.Spec;
       "file. Flags override the environment, which overrides the file."
     })
 public final class AgentOptions {
-  private static final String HELP_ALL = "--help-all";
-  private static final int FLAG_COLUMNS = 31;
-
-  /** The options that {@code --help} lists. */
-  private static final Set<String> COMMON =
-      Set.of(
-          "--node",
-          "--bind",
-          "--join",
-          "--dns",
-          "--http",
-          "--consul",
-          "--dc",
-          "--wan-join",
-          "--wan-export",
-          "--wan-ca-file",
-          "--wan-cert-file",
-          "--wan-key-file",
-          "--kubernetes-node",
-          "--key-file",
-          "--http-tokens",
-          "--config",
-          "--data-dir",
-          "--service-dir",
-          "--log-level");
-
-  /** The files of tokens and keys that the options have named. */
-  public final FollowedSecrets secrets = new FollowedSecrets();
-
-  /**
-   * The TLS files of {@code http}, {@code dns} and {@code consul}, once the options have read them.
-   */
-  public final Map<String, PemTls> certificates = new TreeMap<>();
-
-  @Mixin(name = "Cluster")
-  public final ClusterOptions cluster = new ClusterOptions();
-
-  @Mixin(name = "DNS")
-  public final DnsOptions dns = new DnsOptions(secrets, files -> certificates.put("dns", files));
-
-  @Mixin(name = "HTTP")
-  public final HttpOptions http = new HttpOptions();
-
-  @Mixin(name = "Consul")
-  public final ConsulOptions consul =
-      new ConsulOptions(secrets, files -> certificates.put("consul", files));
-
-  @Mixin(name = "Other datacenters")
-  final WanOptions wan = new WanOptions();
-
-  @Mixin(name = "Kubernetes")
-  final KubernetesOptions kubernetes = new KubernetesOptions();
-
-  @Mixin(name = "Security")
-  public final SecurityOptions security = new SecurityOptions(secrets);
-
-  @Mixin(name = "Files and logging")
-  public final FileOptions files = new FileOptions();
+  private static final String API_HOST = "KUBERNETES_SERVICE_HOST";
+  private static final String API_PORT = "KUBERNETES_SERVICE_PORT";
+  private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
   @Option(
-      names = {"-h", "--help", HELP_ALL},
+      names = {"-h", "--help", AgentHelp.HELP_ALL},
       usageHelp = true)
   boolean help;
 
-  @Spec private CommandSpec sections = CommandSpec.create(); // replaced by picocli
+  private final SettingValues values = new SettingValues(Setting::flag);
   private CommandSpec command = CommandSpec.create();
   private Map<String, String> environment = Map.of();
 
@@ -123,55 +73,174 @@ public final class AgentOptions {
   @Spec(Spec.Target.MIXEE)
   void setCommand(CommandSpec mixee) {
     command = mixee;
-    mixee.usageMessage().sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, this::helpText);
+    AgentSettings.all().forEach(setting -> mixee.addOption(OptionSources.flag(setting)));
+    mixee
+        .usageMessage()
+        .sectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, AgentHelp::render);
   }
 
-  /** Takes the options that no flag gave from the environment and the file. Call it first. */
-  public OptionSources complete(Map<String, String> variables) {
+  /** Reads the options from the parsed flags, the environment and the file. Call it first. */
+  public OptionSources read(Map<String, String> variables) {
     environment = variables;
-    return OptionSources.apply(command, variables);
+    AgentSettings.DEFAULTS.forEach(
+        (setting, text) -> values.parse(setting, List.of(text), setting.flag()));
+    OptionSources sources = new OptionSources(command, variables);
+    sources.parseInto(values);
+    Variables.readConsulToken(variables::get, values);
+    if (!values.has(Settings.NODE)) {
+      values.set(Settings.NODE, hostName());
+    }
+    return sources;
+  }
+
+  private static String hostName() {
+    return LocalAddress.hostName()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "could not resolve this host's name; name the agent with --node"));
+  }
+
+  /** Returns the value of an option, if it is given or the agent has its own default for it. */
+  public <T> Optional<T> get(Setting<T> setting) {
+    return values.get(setting);
+  }
+
+  private <T> T required(Setting<T> setting) {
+    return values.get(setting).orElseThrow();
+  }
+
+  /** The files of tokens, keys and certificates that have been read so far. */
+  public LoadedFiles files() {
+    return values.files();
+  }
+
+  /** Checks the settings of gossip, DNS and Consul, and returns their configurations. */
+  public MemberConfig member() throws IOException {
+    return Resolver.resolve(values, new Customizations());
   }
 
   /** Gossip, DNS and Consul, ready to be started. */
-  public Paceline.Builder paceline() throws IOException {
-    Optional<AgentlessConfig> agentless = agentless();
-    DnsConfig server = dns.config(agentless);
-    Paceline.Builder paceline = Paceline.builder().dns(defaults -> server.toBuilder());
-    dns.mdns.config().ifPresent(paceline::mdns);
-    agentless.ifPresent(config -> paceline.consul(defaults -> config.toBuilder()));
-    GossipConfig member = gossip();
-    return paceline
-        .name(member.name())
-        .gossip(defaults -> member.toBuilder())
+  public Paceline.Builder paceline() {
+    return Paceline.builder(values)
+        .gossip(gossip -> gossip.agent(true).checkTargets(checkTargets()::admits))
+        .dns(dns -> dns.eventLoops(1))
         .shutdownHook(false); // whether a signal makes the agent leave is an option
   }
 
-  /** The pods to register; absent unless that is turned on. */
-  public Optional<PodsConfig> pods() {
-    return kubernetes.config(environment, files.dataDirectory());
+  /** Sets the level and the format of the process's log. */
+  public void configureLog() {
+    AgentLog.setStderr(required(AgentSettings.LOG_LEVEL), required(AgentSettings.LOG_FORMAT));
   }
 
-  Optional<AgentlessConfig> agentless() {
-    return consul.config(environment);
+  public boolean leavesOnInterrupt() {
+    return !required(AgentSettings.SKIP_LEAVE_ON_INTERRUPT);
   }
 
-  GossipConfig gossip() throws IOException {
-    InetSocketAddress bind = cluster.bind();
-    GossipConfig.Builder gossip =
-        cluster.gossip().bind(bind).wan(wan.config(bind.getAddress(), cluster.datacenter()));
-    security.protect(gossip, bind.getAddress());
-    files.dataDirectory().ifPresent(gossip::dataDirectory);
-    if (consul.joinsLanPool()) {
-      gossip.consulLanPool(cluster.datacenter());
+  public boolean leavesOnTerminate() {
+    return get(AgentSettings.LEAVE_ON_TERMINATE).orElse(leavesOnInterrupt());
+  }
+
+  /** What the agent announces when it stops without leaving. */
+  public Optional<Duration> restartGrace() {
+    Duration grace = required(AgentSettings.RESTART_GRACE);
+    if (grace.isZero()) {
+      return Optional.empty();
     }
-    return gossip.build();
+    if (grace.toSeconds() < 1 || grace.toSeconds() > 60) {
+      throw new IllegalArgumentException("--restart-grace must be 0s, or from 1s to 1m");
+    }
+    return Optional.of(Duration.ofSeconds(grace.toSeconds()));
+  }
+
+  public CheckTargets checkTargets() {
+    return CheckTargets.of(values.list(AgentSettings.CHECK_ALLOW));
+  }
+
+  /** Consul's token for HTTP requests that have none. */
+  public ConsulToken defaultToken() throws IOException {
+    Setting<Path> file = AgentSettings.CONSUL_DEFAULT_TOKEN_FILE;
+    return values.has(file) ? files().followToken(file, required(file)) : ConsulToken.NONE;
+  }
+
+  public InetSocketAddress httpAddress() throws IOException {
+    return values.localAddress(
+        AgentSettings.HTTP, required(AgentSettings.HTTP), AgentSettings.HTTP_PORT);
   }
 
   /** The tokens and the certificate of the HTTP server on this address. */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
-    HttpSecurity read = security.http(ip, http.tls());
-    read.tls().ifPresent(files -> certificates.put("http", files));
-    return read;
+    Optional<PemTls> tls = httpCertificate();
+    Rights anonymous = anonymousRights(ip);
+    if (!values.has(AgentSettings.HTTP_TOKENS)) {
+      return new HttpSecurity(HttpTokens.NONE::identify, anonymous, tls);
+    }
+    Path file = required(AgentSettings.HTTP_TOKENS);
+    Supplier<HttpTokens> tokens =
+        files()
+            .follow(
+                AgentSettings.HTTP_TOKENS,
+                "tokens file " + file,
+                () -> SecretFile.readHashes("tokens file", file),
+                HttpTokens::parse);
+    return new HttpSecurity(secret -> tokens.get().identify(secret), anonymous, tls);
+  }
+
+  private Optional<PemTls> httpCertificate() throws KeyFileException {
+    if (!values.hasAllOrNone(AgentSettings.HTTP_CERT_FILE, AgentSettings.HTTP_KEY_FILE)) {
+      return Optional.empty();
+    }
+    PemTls tls =
+        new TlsFiles(required(AgentSettings.HTTP_CERT_FILE), required(AgentSettings.HTTP_KEY_FILE))
+            .read();
+    files().certificates().put("http", tls);
+    return Optional.of(tls);
+  }
+
+  private Rights anonymousRights(InetAddress ip) throws IOException {
+    if (values.has(AgentSettings.HTTP_ANONYMOUS)) {
+      return values.naming(
+          AgentSettings.HTTP_ANONYMOUS, () -> Rights.parse(required(AgentSettings.HTTP_ANONYMOUS)));
+    }
+    if (values.has(AgentSettings.HTTP_TOKENS)) {
+      return Rights.NONE;
+    }
+    if (ip.isLoopbackAddress()) {
+      return Rights.OPERATE;
+    }
+    throw new UnsafeBindException(
+        "will not serve HTTP on "
+            + ip.getHostAddress()
+            + " without tokens: any client could register services and stop the agent;"
+            + " create one with 'paceline tokengen' and give --http-tokens FILE,"
+            + " or give --http-anonymous read, or a loopback address");
+  }
+
+  /** The pods to register; absent without {@code --kubernetes-node}. */
+  public Optional<PodsConfig> pods() {
+    return get(AgentSettings.KUBERNETES_NODE)
+        .map(
+            node ->
+                new PodsConfig(
+                    node,
+                    apiServer(),
+                    get(AgentSettings.KUBERNETES_ACCOUNT).orElse(Path.of(POD_ACCOUNT)),
+                    get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of("*:*")),
+                    get(Settings.DATA_DIR)));
+  }
+
+  private URI apiServer() {
+    String host = environment.getOrDefault(API_HOST, "");
+    String port = environment.getOrDefault(API_PORT, "");
+    try {
+      return new URI("https", null, host, Integer.parseInt(port), "/", null, null);
+    } catch (URISyntaxException | NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "--kubernetes-node needs the API server in %s (\"%s\") and %s (\"%s\"), as in a pod"
+              .formatted(API_HOST, host, API_PORT, port),
+          e);
+    }
   }
 
   /**
@@ -179,51 +248,12 @@ public final class AgentOptions {
    */
   public void checkCertificateDates() throws KeyFileException {
     Instant now = Instant.now();
-    for (PemTls files :
-        Stream.concat(certificates.values().stream(), wan.tls().stream()).toList()) {
-      Optional<String> invalid = files.invalidDates(now);
+    for (PemTls certificate : files().certificates().values()) {
+      Optional<String> invalid = certificate.invalidDates(now);
       if (invalid.isPresent()) {
         throw new KeyFileException(invalid.get());
       }
-      files.warnOfExpiry(now);
+      certificate.warnOfExpiry(now);
     }
-  }
-
-  private String helpText(Help help) {
-    ParseResult parsed = command.commandLine().getParseResult();
-    boolean all = parsed != null && parsed.originalArgs().contains(HELP_ALL);
-    StringBuilder text = new StringBuilder();
-    sections
-        .mixins()
-        .forEach(
-            (title, section) ->
-                text.append(help.createHeading("%n@|bold %s:|@%n", title))
-                    .append(table(help, section, all)));
-    return all
-        ? text.toString()
-        : "%s%n%s lists all options, with more details.%n".formatted(text, HELP_ALL);
-  }
-
-  private static TextTable table(Help help, CommandSpec section, boolean all) {
-    int width = help.commandSpec().usageMessage().width();
-    TextTable table =
-        TextTable.forColumns(
-            help.colorScheme(),
-            new Column(FLAG_COLUMNS, 2, Overflow.SPAN),
-            new Column(width - FLAG_COLUMNS, 1, Overflow.WRAP));
-    table.indentWrappedLines = 0;
-    for (OptionSpec option : section.options()) {
-      if (all || COMMON.contains(option.longestName())) {
-        String label = OptionSources.isSwitch(option) ? "" : option.paramLabel();
-        String more = option.splitRegex().isEmpty() ? "" : "[,...]";
-        table.addRowValues(
-            help.colorScheme().optionText(option.longestName()).concat(" " + label + more),
-            help.colorScheme().text(option.description()[0]));
-        for (int i = 1; all && i < option.description().length; i++) {
-          table.addRowValues("", option.description()[i]);
-        }
-      }
-    }
-    return table;
   }
 }

@@ -1,6 +1,8 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.files.FileProblem;
+import io.paceline.settings.Setting;
+import io.paceline.settings.ValueType.Shape;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +24,6 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
@@ -32,38 +32,33 @@ import picocli.CommandLine.Model.OptionSpec;
  * constructed. Every error has a line and a column.
  */
 final class ConfigFile {
-  /** The option that names the file. */
-  static final String CONFIG = "--config";
-
   private static final int BYTES_MAX = 1 << 20;
   private static final int NESTING_MAX = 8;
 
   private final Path file;
-  private final CommandSpec command;
 
-  private ConfigFile(Path file, CommandSpec command) {
+  private ConfigFile(Path file) {
     this.file = file;
-    this.command = command;
   }
 
   /**
-   * Returns the values in the file by their keys, which must be options of the command.
+   * Returns the values in the file by their settings.
    *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
-  static Map<String, List<String>> read(Path file, CommandSpec command) {
+  static Map<Setting<?>, List<String>> read(Path file) {
     try {
       if (Files.size(file) > BYTES_MAX) {
         throw new IllegalArgumentException(file + " exceeds " + BYTES_MAX + " bytes");
       }
-      return new ConfigFile(file, command).options(Files.readString(file, StandardCharsets.UTF_8));
+      return new ConfigFile(file).options(Files.readString(file, StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "could not read configuration file " + file + ": " + FileProblem.describe(file, e), e);
     }
   }
 
-  private Map<String, List<String>> options(String text) {
+  private Map<Setting<?>, List<String>> options(String text) {
     LoaderOptions limits = new LoaderOptions();
     limits.setNestingDepthLimit(NESTING_MAX);
     Node root = compose(text, limits);
@@ -73,14 +68,15 @@ final class ConfigFile {
     if (!(root instanceof MappingNode mapping)) {
       throw invalid(root, "the file must be a mapping of options");
     }
-    Map<String, List<String>> options = new HashMap<>();
+    Map<Setting<?>, List<String>> options = new HashMap<>();
     for (NodeTuple entry : mapping.getValue()) {
       String key = scalar(entry.getKeyNode());
-      OptionSpec option = command.optionsMap().get("--" + key);
-      if (option == null || option.usageHelp() || option.longestName().equals(CONFIG)) {
-        throw invalid(entry.getKeyNode(), "unknown key \"" + key + "\"");
-      }
-      if (options.put(key, values(key, option, entry.getValueNode())) != null) {
+      Setting<?> setting =
+          AgentSettings.all().stream()
+              .filter(one -> one.name().equals(key) && !one.equals(AgentSettings.CONFIG))
+              .findFirst()
+              .orElseThrow(() -> invalid(entry.getKeyNode(), "unknown key \"" + key + "\""));
+      if (options.put(setting, values(setting, entry.getValueNode())) != null) {
         throw invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
       }
     }
@@ -97,17 +93,18 @@ final class ConfigFile {
     }
   }
 
-  private List<String> values(String key, OptionSpec option, Node value) {
+  private List<String> values(Setting<?> setting, Node value) {
+    String key = setting.name();
     if (value instanceof ScalarNode) {
       return List.of(scalar(value));
     }
-    if (!option.isMultiValue()) {
+    if (!setting.type().isRepeatable()) {
       throw invalid(value, "\"" + key + "\" takes one value");
     }
     List<String> values = new ArrayList<>();
     if (value instanceof SequenceNode list) {
       list.getValue().forEach(element -> values.add(scalar(element)));
-    } else if (value instanceof MappingNode mapping && option.paramLabel().contains("=")) {
+    } else if (value instanceof MappingNode mapping && setting.type().shape() == Shape.PAIRS) {
       for (NodeTuple pair : mapping.getValue()) {
         values.add(scalar(pair.getKeyNode()) + "=" + scalar(pair.getValueNode()));
       }

@@ -1,7 +1,9 @@
 package io.paceline.sidecar.options;
 
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.ValueType.Shape;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,120 +14,89 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * The options that are given, and where. Flags override the environment, which overrides the file.
  * Each option comes from one source; lists are not merged.
- *
- * <p>The values of all sources are given to picocli as one command line, so they are converted and
- * rejected in the same way. Its default values would not do: they are one text for each option, and
- * a file may list several tags that contain commas.
  */
 public final class OptionSources {
-  private enum Origin {
+  private enum Source {
     FLAG,
     ENVIRONMENT,
     FILE
   }
 
-  private record Given(OptionSpec option, List<String> values, Origin origin) {}
+  private record Given(Setting<?> setting, List<String> texts, Source source) {}
 
   private final List<Given> given;
 
-  private OptionSources(List<Given> given) {
-    this.given = given;
+  /**
+   * Finds the options of a command that has parsed its flags.
+   *
+   * @throws IllegalArgumentException naming the location of an error in the file
+   */
+  OptionSources(CommandSpec command, Map<String, String> environment) {
+    Map<Setting<?>, List<String>> file =
+        find(AgentSettings.CONFIG, command, environment, Map.of())
+            .map(config -> ConfigFile.read(Path.of(config.texts().get(0))))
+            .orElse(Map.of());
+    given =
+        AgentSettings.all().stream()
+            .flatMap(setting -> find(setting, command, environment, file).stream())
+            .toList();
   }
 
   /**
-   * Sets the fields of a command that has parsed its flags.
-   *
-   * @throws IllegalArgumentException naming the location of an error
+   * Returns the flag of a setting. It only collects texts, so that all sources are parsed alike.
    */
-  static OptionSources apply(CommandSpec command, Map<String, String> environment) {
-    Map<String, List<String>> file =
-        find(command.findOption(ConfigFile.CONFIG), environment, Map.of())
-            .map(config -> ConfigFile.read(Path.of(config.values().get(0)), command))
-            .orElse(Map.of());
-    List<Given> given = new ArrayList<>();
-    List<String> words = new ArrayList<>();
-    for (OptionSpec option : command.options()) {
-      if (!option.usageHelp()) {
-        find(option, environment, file).filter(OptionSources::isOn).ifPresent(given::add);
-      }
+  static OptionSpec flag(Setting<?> setting) {
+    OptionSpec.Builder flag = OptionSpec.builder(setting.flag());
+    if (setting.type().shape() == Shape.SWITCH) {
+      return flag.type(boolean.class).build();
     }
-    given.forEach(one -> addWords(one, words));
-    command.parser().allowOptionsAsOptionParameters(true); // each word has its value after "="
-    command.commandLine().parseArgs(words.toArray(String[]::new));
-    return new OptionSources(given);
+    return flag.type(setting.type().isRepeatable() ? String[].class : String.class)
+        .arity("1")
+        .paramLabel(setting.type().label())
+        .build();
   }
 
   private static Optional<Given> find(
-      OptionSpec option, Map<String, String> environment, Map<String, List<String>> file) {
-    if (!option.originalStringValues().isEmpty()) {
+      Setting<?> setting,
+      CommandSpec command,
+      Map<String, String> environment,
+      Map<Setting<?>, List<String>> file) {
+    List<String> flags = command.findOption(setting.flag()).originalStringValues();
+    if (!flags.isEmpty()) {
+      boolean isSwitch = setting.type().shape() == Shape.SWITCH;
       return Optional.of(
-          new Given(option, List.copyOf(option.originalStringValues()), Origin.FLAG));
+          new Given(setting, isSwitch ? List.of("true") : List.copyOf(flags), Source.FLAG));
     }
-    String variable = environment.getOrDefault(variable(option), "");
+    String variable = environment.getOrDefault(setting.variable(), "");
     return variable.isEmpty()
-        ? Optional.ofNullable(file.get(key(option))).map(all -> new Given(option, all, Origin.FILE))
-        : Optional.of(new Given(option, List.of(variable), Origin.ENVIRONMENT));
+        ? Optional.ofNullable(file.get(setting)).map(all -> new Given(setting, all, Source.FILE))
+        : Optional.of(new Given(setting, List.of(variable), Source.ENVIRONMENT));
   }
 
-  /** A switch that is set to false counts as absent. */
-  private static boolean isOn(Given one) {
-    if (!isSwitch(one.option())) {
-      return true;
-    }
-    String value = one.values().get(0);
-    return switch (value) {
-      case "", "true" -> true;
-      case "false" -> false;
-      default ->
-          throw new IllegalArgumentException(
-              key(one.option()) + " must be true or false, not \"" + value + "\"");
-    };
+  /** Parses the given options. An error names the flag, whatever the source is. */
+  void parseInto(SettingValues values) {
+    given.forEach(one -> values.parse(one.setting(), one.texts(), one.setting().flag()));
   }
 
-  /** Splits lists itself: picocli would drop an empty last element, which is a mistake. */
-  private static void addWords(Given one, List<String> words) {
-    OptionSpec option = one.option();
-    for (String value : one.values()) {
-      String separator = option.splitRegex();
-      for (String part : separator.isEmpty() ? new String[] {value} : value.split(separator, -1)) {
-        words.add(isSwitch(option) ? option.longestName() : option.longestName() + "=" + part);
-      }
-    }
-  }
-
-  /** Whether its flag takes no value. */
-  static boolean isSwitch(OptionSpec option) {
-    return option.arity().max() == 0;
-  }
-
-  /** Its name in a file: the flag without dashes. */
-  public static String key(OptionSpec option) {
-    return option.longestName().substring(2);
-  }
-
-  /** Its name in the environment. */
-  public static String variable(OptionSpec option) {
-    return "PACELINE_" + key(option).toUpperCase(Locale.ROOT).replace('-', '_');
-  }
-
-  /** The options as a configuration file, each with its origin in a comment. */
+  /** The options as a configuration file, each with its source in a comment. */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
     for (Given one : given) {
-      if (!one.option().longestName().equals(ConfigFile.CONFIG) && !one.values().isEmpty()) {
-        text.append(key(one.option())).append(": ").append(yamlValue(one));
-        text.append("  # ").append(one.origin().name().toLowerCase(Locale.ROOT)).append('\n');
+      if (!one.setting().equals(AgentSettings.CONFIG) && !one.texts().isEmpty()) {
+        text.append(one.setting().name()).append(": ").append(yamlValue(one));
+        text.append("  # ").append(one.source().name().toLowerCase(Locale.ROOT)).append('\n');
       }
     }
     return text.toString();
   }
 
   private static String yamlValue(Given one) {
-    if (isSwitch(one.option())) {
-      return "true";
-    }
-    List<String> quoted = one.values().stream().map(OptionSources::quoted).toList();
-    return one.option().isMultiValue() ? "[" + String.join(", ", quoted) + "]" : quoted.get(0);
+    List<String> quoted = one.texts().stream().map(OptionSources::quoted).toList();
+    return switch (one.setting().type().shape()) {
+      case SWITCH -> one.texts().get(0);
+      case SINGLE -> quoted.get(0);
+      case LIST, PAIRS -> "[" + String.join(", ", quoted) + "]";
+    };
   }
 
   /** YAML's double quotes, so that a value stays one value. */

@@ -1,6 +1,6 @@
 /**
- * The agent's options. Each is one annotated field, which configures a library's builder. Flags,
- * the environment, the YAML file, the help and {@code validate} all work from those fields.
+ * The agent's options: the settings of every member, and those that only the agent has. This
+ * package reads them from flags, the environment and the YAML file, and prints their help.
  */
 @NullMarked
 package io.paceline.sidecar.options;

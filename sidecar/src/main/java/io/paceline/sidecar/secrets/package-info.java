@@ -1,4 +1,4 @@
-/** Reads files with keys and tokens. It rejects those that other users may read. */
+/** The token that proves to the agent that a command runs as its owner. */
 @NullMarked
 package io.paceline.sidecar.secrets;
 

@@ -2,8 +2,11 @@ package io.paceline.sidecar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.options.AgentOptions;
+import io.paceline.sidecar.options.AgentSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,7 +19,6 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Options and agents in the test's process, from a line of options that are separated by spaces.
@@ -29,7 +31,7 @@ public final class Agents {
 
   private Agents() {}
 
-  /** The flags alone, before {@link AgentOptions#complete}. */
+  /** The flags alone, before {@link AgentOptions#read}. */
   public static AgentOptions flags(String... words) {
     return CommandLine.populateCommand(new Parsed(), words).options;
   }
@@ -40,19 +42,18 @@ public final class Agents {
 
   public static AgentOptions options(String line, Map<String, String> environment) {
     AgentOptions options = flags(words(line));
-    options.complete(environment);
+    options.read(environment);
     return options;
   }
 
-  /** Every option but the one for help. */
-  public static List<OptionSpec> allOptions() {
-    return new CommandLine(new Parsed())
-        .getCommandSpec().options().stream().filter(option -> !option.usageHelp()).toList();
+  /** The configurations that these options result in. */
+  public static MemberConfig member(String line) throws IOException {
+    return options(line).member();
   }
 
   /** The flag of every option. */
   public static List<String> allFlags() {
-    return allOptions().stream().map(OptionSpec::longestName).toList();
+    return AgentSettings.all().stream().map(Setting::flag).toList();
   }
 
   /** What {@code validate} prints as the one line of an error with this exit status. */

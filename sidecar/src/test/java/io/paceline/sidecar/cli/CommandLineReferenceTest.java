@@ -1,17 +1,17 @@
 package io.paceline.sidecar.cli;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.sidecar.options.OptionSources;
+import io.paceline.settings.Setting;
+import io.paceline.settings.ValueType;
+import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,18 +53,17 @@ class CommandLineReferenceTest {
 
   @Test
   void the_page_of_agent_options_is_current() throws IOException {
-    List<OptionSpec> listed = new ArrayList<>();
-    for (Map.Entry<String, CommandSpec> section : agentSections().entrySet()) {
-      List<OptionSpec> options = section.getValue().options();
-      listed.addAll(options);
+    assertThat(AgentSettings.all()).extracting(Setting::section).isSubsetOf(AgentSettings.SECTIONS);
+    for (String section : AgentSettings.SECTIONS) {
+      Stream<String> rows =
+          AgentSettings.all().stream()
+              .filter(setting -> setting.section().equals(section))
+              .map(this::agentRow);
       GeneratedPage.assertCurrent(
           REFERENCE.resolve("agent-options.md"),
-          section.getKey(),
-          table(
-              "Flag, variable, key | Default | Description", options.stream().map(this::agentRow)));
+          section,
+          table("Flag, variable, key | Default | Description", rows));
     }
-    assertThat(listed.stream().map(OptionSpec::longestName))
-        .containsExactlyInAnyOrderElementsOf(Agents.allFlags());
   }
 
   @Test
@@ -138,32 +137,45 @@ class CommandLineReferenceTest {
   private String arguments(Stream<? extends ArgSpec> arguments) {
     return table(
         "Argument | Default | Description",
-        arguments.map(argument -> code(form(argument)) + " | " + defaultAndText(argument, "")));
+        arguments.map(argument -> code(form(argument)) + " | " + defaultAndText(argument)));
   }
 
-  private String agentRow(OptionSpec option) {
-    String names = code(form(option)) + "<br>" + code(OptionSources.variable(option));
-    if (!option.longestName().equals("--config")) {
-      names += "<br>" + code(OptionSources.key(option) + ":");
+  private String agentRow(Setting<?> setting) {
+    ValueType<?> type = setting.type();
+    String names =
+        code((setting.flag() + " " + type.label()).strip()) + "<br>" + code(setting.variable());
+    if (!setting.equals(AgentSettings.CONFIG)) {
+      names += "<br>" + code(setting.name() + ":");
     }
-    String several =
-        option.splitRegex().isEmpty()
-            ? " Repeat the option for several values."
-            : " Repeat the option for several values, or separate them with commas.";
-    return names + " | " + defaultAndText(option, option.isMultiValue() ? several : "");
+    List<String> help = new ArrayList<>(setting.help());
+    if (type.isRepeatable()) {
+      help.add(
+          type.separator().isEmpty()
+              ? "Repeat the option for several values."
+              : "Repeat the option for several values, or separate them with commas.");
+    }
+    String byDefault = type.equals(ValueType.SWITCH) ? "off" : AgentSettings.defaultText(setting);
+    return names + " | " + defaultAndText(byDefault, help);
   }
 
-  /** Two cells. The summary of an argument becomes a sentence, and loses its default. */
-  private static String defaultAndText(ArgSpec argument, String suffix) {
+  /** The summary of an argument loses its default, which gets a cell of its own. */
+  private static String defaultAndText(ArgSpec argument) {
     String[] description = argument.description();
     Matcher stated = DEFAULT.matcher(description[0]);
-    String value = stated.find() ? stated.group(1) : isSwitch(argument) ? "off" : "";
-    String summary = stated.replaceFirst("").replaceFirst("\\.?$", ".");
-    description[0] = Character.toUpperCase(summary.charAt(0)) + summary.substring(1);
-    boolean literal = value.matches("(?!off$|none$|all$)\\S+");
-    return (literal ? code(value) : cell(value))
+    String byDefault = stated.find() ? stated.group(1) : isSwitch(argument) ? "off" : "";
+    description[0] = stated.replaceFirst("");
+    return defaultAndText(byDefault, List.of(description));
+  }
+
+  /** Two cells. The summary becomes a sentence. */
+  private static String defaultAndText(String byDefault, List<String> help) {
+    String summary = help.get(0).replaceFirst("\\.?$", ".");
+    List<String> sentences = new ArrayList<>(help);
+    sentences.set(0, Character.toUpperCase(summary.charAt(0)) + summary.substring(1));
+    boolean literal = byDefault.matches("(?!off$|none$|all$)\\S+");
+    return (literal ? code(byDefault) : cell(byDefault))
         + " | "
-        + cell(String.join(" ", description) + suffix);
+        + cell(String.join(" ", sentences));
   }
 
   private static String form(ArgSpec argument) {
@@ -183,11 +195,6 @@ class CommandLineReferenceTest {
 
   private static List<OptionSpec> connectionOptions() {
     return CommandSpec.forAnnotatedObject(new AgentConnection()).options();
-  }
-
-  private static Map<String, CommandSpec> agentSections() {
-    CommandSpec agent = CommandSpec.forAnnotatedObject(new AgentCommand());
-    return requireNonNull(agent.mixins().get("options")).mixins();
   }
 
   /** The first line is what the list of commands shows. */

@@ -6,60 +6,87 @@ import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Setting;
+import io.paceline.settings.Settings;
+import io.paceline.settings.ValueType;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 class AgentOptionsTest {
 
   /** Such a default is a library's, so the description repeats it as text. */
   @Test
   void a_described_default_changes_nothing_when_it_is_given() throws IOException {
-    Pattern number = Pattern.compile("\\(default: (\\d+[smh]?)\\)");
-    // The first two need further arguments; the library stores the last only if it is set.
-    Set<String> skipped = Set.of("--dns-service-ttl", "--dns-update-lease", "--reconnect-timeout");
-    List<String> given = new ArrayList<>();
-    for (OptionSpec option : Agents.allOptions()) {
-      Matcher stated = number.matcher(String.join(" ", option.description()));
-      if (stated.find() && !skipped.contains(option.longestName())) {
-        given.add(option.longestName() + " " + stated.group(1));
-      }
-    }
-    assertThat(given).contains("--consul-max-stale 30s", "--dns-rate-limit 1000");
+    // The first needs a key; the library stores the second only if it is set.
+    Set<Setting<?>> skipped = Set.of(Settings.DNS_UPDATE_LEASE, Settings.RECONNECT_TIMEOUT);
+    List<String> given =
+        Settings.all().stream()
+            .filter(one -> one.defaultText().matches("(?!off)\\S+") && !skipped.contains(one))
+            .map(one -> one.flag() + " " + one.defaultText())
+            .toList();
+    assertThat(given).contains("--consul-max-stale 30s", "--encryption require");
     assertThat(settings(String.join(" ", given))).isEqualTo(settings(""));
   }
 
   private static List<Object> settings(String flags) throws IOException {
-    AgentOptions options = Agents.options("--node a --consul c " + flags);
+    MemberConfig member = Agents.member("--node a --consul c " + flags);
+    GossipConfig gossip = member.gossip().orElseThrow();
+    AgentlessConfig consul = member.consul().orElseThrow();
     return List.of(
-        options.gossip().tuning(),
-        options.cluster.restartGrace(),
-        options.dns.config(Optional.empty()),
-        options.agentless().orElseThrow().reads());
+        gossip.tuning(),
+        gossip.encryption(),
+        gossip.tags(),
+        member.dns(),
+        consul.reads(),
+        consul.source(),
+        consul.register());
+  }
+
+  @Test
+  void every_setting_is_a_flag_a_variable_and_a_key_of_the_file(@TempDir Path directory)
+      throws IOException {
+    for (Setting<?> setting : Settings.all()) {
+      boolean isSwitch = setting.type().shape() == ValueType.Shape.SWITCH;
+      Path file = Files.writeString(directory.resolve("file"), setting.name() + ": true");
+      String line = "\n" + setting.name() + ": ";
+      assertThat(given(Map.of(), setting.flag() + (isSwitch ? "" : "=true"))).contains(line);
+      assertThat(given(Map.of(setting.variable(), "true"))).contains(line);
+      assertThat(given(Map.of(), "--config=" + file)).contains(line);
+    }
+  }
+
+  private static String given(Map<String, String> environment, String... words) {
+    CommandSpec command = CommandSpec.create();
+    AgentSettings.all().forEach(setting -> command.addOption(OptionSources.flag(setting)));
+    new CommandLine(command).parseArgs(words);
+    return new OptionSources(command, environment).yaml("n");
   }
 
   @Test
   @Promise("T1")
   void defaults_are_loopback_and_the_known_ports() throws IOException {
     AgentOptions options = Agents.options("");
-    GossipConfig config = options.gossip();
+    GossipConfig config = options.member().gossip().orElseThrow();
     assertThat(PeerAddress.of(config.bind())).hasToString("127.0.0.1:7946");
-    assertThat(PeerAddress.of(options.http.bind())).hasToString("127.0.0.1:8500");
+    assertThat(PeerAddress.of(options.httpAddress())).hasToString("127.0.0.1:8500");
     assertThat(config.tuning()).isEqualTo(GossipConfig.lan("n").build().tuning());
     assertThat(config.tags()).containsExactly(Map.entry("dc", "dc1"));
     assertThat(config.name()).isNotEmpty();
@@ -73,12 +100,11 @@ class AgentOptionsTest {
   @Test
   @Promise("D3")
   void multicast_dns_is_off_until_a_link_is_named() throws IOException {
-    assertThat(Agents.options("").dns.mdns.config()).isEmpty();
+    assertThat(Agents.options("").member().mdns()).isEmpty();
     MdnsConfig mdns =
         Agents.options("--mdns 192.168.1.5,fd00::5 --mdns-publish a,b --mdns-browse _ipp._tcp")
-            .dns
-            .mdns
-            .config()
+            .member()
+            .mdns()
             .orElseThrow();
     assertThat(mdns.address().getHostAddress()).isEqualTo("192.168.1.5");
     assertThat(mdns.publish()).containsExactly("a", "b");
@@ -142,11 +168,11 @@ class AgentOptionsTest {
                     text.replace("%d", "8600"),
                     text.replace("%d", "8500"),
                     text.replace("%d", "7946")));
-    GossipConfig config = options.gossip();
+    GossipConfig config = options.member().gossip().orElseThrow();
     assertThat(config.bind()).isEqualTo(new InetSocketAddress(ip, 7946));
-    assertThat(options.dns.config(Optional.empty()).bind())
+    assertThat(options.member().dns().orElseThrow().bind())
         .isEqualTo(new InetSocketAddress(ip, 8600));
-    assertThat(options.http.bind()).isEqualTo(new InetSocketAddress(ip, 8500));
+    assertThat(options.httpAddress()).isEqualTo(new InetSocketAddress(ip, 8500));
     assertThat(config.advertise().orElseThrow().getAddress()).isEqualTo(config.bind().getAddress());
   }
 
@@ -177,7 +203,7 @@ class AgentOptionsTest {
           --dc a.b                    | datacenter
           --allow 10.0.0.1/8          | --allow 10.0.0.1/8 must not have bits set
           --allow zork                | --allow "zork" must be a block
-          --encryption maybe          | --encryption
+          --encryption maybe          | --encryption must be accept, send or require
           --log-level loud            | --log-level must be trace, debug
           --log-format xml            | --log-format must be text or json
           --http-cert-file c               | must be given together
@@ -186,8 +212,8 @@ class AgentOptionsTest {
           --node                      | '--node'
           --node --bind               | '--node'
           --node a --node b           | only once
-          --mdns-publish web          | need --mdns
-          --kubernetes-allow a:b      | need --kubernetes-node
+          --mdns-publish web          | needs --mdns
+          --kubernetes-allow a:b      | needs --kubernetes-node
           --mdns 127.0.0.1:5353       | --mdns takes no port
           --mdns 10.0.0.1 --mdns-browse ipp | mDNS type (ipp) must be _NAME._tcp
           """)
@@ -197,6 +223,6 @@ class AgentOptionsTest {
   }
 
   private static GossipConfig config(String line) throws IOException {
-    return Agents.options(line).gossip();
+    return Agents.member(line).gossip().orElseThrow();
   }
 }

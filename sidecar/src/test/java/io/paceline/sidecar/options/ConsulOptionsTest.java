@@ -2,11 +2,12 @@ package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.AgentlessConfig;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.ServiceSource;
+import io.paceline.settings.AgentlessConfig;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,47 +20,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulOptionsTest {
   private static final String SECRET = "3f0c-secret";
 
   @TempDir Path directory;
 
-  private static Optional<AgentlessConfig> settings(String line, Map<String, String> environment) {
-    return Agents.options(line, environment).agentless();
+  private static Optional<AgentlessConfig> settings(String line, Map<String, String> environment)
+      throws IOException {
+    return Agents.options(line, environment).member().consul();
   }
 
-  private static AgentlessConfig settings(String line) {
+  private static AgentlessConfig settings(String line) throws IOException {
     return settings(line, Map.of()).orElseThrow();
   }
 
   @Test
-  void consul_is_not_used_unless_servers_are_named() {
+  void consul_is_not_used_unless_servers_are_named() throws IOException {
     assertThat(settings("--node n", Map.of("CONSUL_HTTP_TOKEN", SECRET))).isEmpty();
   }
 
   @Test
-  void servers_alone_mean_stale_reads_registration_and_answers_from_both_with_nothing_shared() {
+  void servers_alone_mean_stale_reads_registration_and_answers_from_both_with_nothing_shared()
+      throws IOException {
     AgentlessConfig settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
     assertThat(settings.servers().servers())
         .extracting(ConsulAddress::toString)
         .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
     assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.STALE);
     assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.BOTH);
+    assertThat(settings.source()).isEqualTo(ServiceSource.BOTH);
     assertThat(settings.shared().contains("web")).isFalse();
     assertThat(settings.register()).isTrue();
     assertThat(settings.servers().token().toString()).contains("none");
   }
 
   @Test
-  void every_option_is_applied() {
+  void every_option_is_applied() throws IOException {
     AgentlessConfig settings =
         settings(
             "--consul c --catalog-source consul --consul-consistency consistent"
                 + " --consul-max-stale 5m --consul-register true"
                 + " --consul-merge web,db --consul-merge api-*");
-    assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.CONSUL);
+    assertThat(settings.source()).isEqualTo(ServiceSource.CONSUL);
     assertThat(List.of("web", "db", "api-orders")).allMatch(settings.shared()::contains);
     assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
     assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofMinutes(5));
@@ -78,7 +82,7 @@ class ConsulOptionsTest {
   }
 
   @Test
-  void name_in_the_certificates_means_tls() {
+  void name_in_the_certificates_means_tls() throws IOException {
     ConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.tlsServerName()).contains("server.dc1.x");
@@ -88,14 +92,17 @@ class ConsulOptionsTest {
   void replaced_token_file_is_used_and_an_emptied_one_is_not() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "old");
     AgentOptions options = Agents.options("--consul c --consul-token-file " + file, Map.of());
-    ConsulToken token = options.agentless().orElseThrow().servers().token();
+    ConsulToken token = options.member().consul().orElseThrow().servers().token();
 
     Files.writeString(file, "new\n");
-    assertThat(options.secrets.reload()).isEmpty();
+    assertThat(options.files().reloadSecrets()).isEmpty();
     assertThat(token.secret()).isEqualTo("new");
 
     Files.writeString(file, "");
-    assertThat(options.secrets.reload()).singleElement().asString().contains(file.toString());
+    assertThat(options.files().reloadSecrets())
+        .singleElement()
+        .asString()
+        .contains(file.toString());
     assertThat(token.secret()).isEqualTo("new");
   }
 
@@ -107,6 +114,12 @@ class ConsulOptionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"--consul-ca-file", "--consul-token-file", "--consul-default-token-file"})
+  void missing_file_is_named(String flag) {
+    assertThat(Agents.error(4, "--consul c " + flag + " /nowhere/file")).contains("/nowhere/file");
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       value = {
@@ -114,15 +127,13 @@ class ConsulOptionsTest {
         "--consul c --consul-merge web,; --consul-merge: shared service (\"\")",
         "--consul c --consul-merge consul; cannot be shared",
         "--consul c --catalog-source x; gossip, consul or both",
-        "--consul c --consul-consistency x; stale, default or consistent",
+        "--consul c --consul-consistency x; --consul-consistency must be",
         "--consul c --consul-max-stale soon; 30s or 5m",
         "--consul c --consul-max-stale -5s; must be >= 0s",
         "--consul c --consul-register perhaps; true or false",
         "--consul c --consul-cert-file x; must be given together",
         "--consul http://c --consul-ca-file x; every address in --consul begins with http",
         "--consul http://c --consul-tls-server-name x; every address in --consul begins with http",
-        "--consul c --consul-ca-file /nowhere/ca.pem; /nowhere/ca.pem",
-        "--consul c --consul-token-file /nowhere/token; /nowhere/token",
         "--consul c/d; --consul: address \"c/d\" cannot be used",
       })
   void usage_error_is_named(String line, String message) {

@@ -49,8 +49,7 @@ class DeploymentFilesTest {
     assertThat(problems(analyze, "verify", file.toString())).isEmpty();
     AgentOptions options =
         Agents.flags("--config", DEPLOY.resolve("systemd/paceline.yaml").toString());
-    assertThat(options.complete(Map.of()).yaml("n"))
-        .contains("\nbind: ", "\njoin: ", "\nkey-file: ");
+    assertThat(options.read(Map.of()).yaml("n")).contains("\nbind: ", "\njoin: ", "\nkey-file: ");
   }
 
   private static String problems(String... command) throws IOException {

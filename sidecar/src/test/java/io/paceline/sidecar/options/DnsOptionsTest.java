@@ -120,7 +120,6 @@ class DnsOptionsTest {
   }
 
   private static DnsConfig settings(String line) throws IOException {
-    AgentOptions options = Agents.options(line);
-    return options.dns.config(options.agentless());
+    return Agents.member(line).dns().orElseThrow();
   }
 }

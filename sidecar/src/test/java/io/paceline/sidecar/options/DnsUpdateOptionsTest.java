@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +99,6 @@ class DnsUpdateOptionsTest {
     Files.writeString(file, text.replace("\"S\"", '"' + SECRET + '"'));
     List<String> words = new ArrayList<>(List.of(options));
     words.addAll(List.of("--dns-update-key-file", file.toString()));
-    return Agents.flags(words.toArray(String[]::new)).dns.config(Optional.empty()).updates();
+    return Agents.member(String.join(" ", words)).dns().orElseThrow().updates();
   }
 }

@@ -118,7 +118,7 @@ class HttpOptionsTest {
   }
 
   private static HttpSecurity security(String... words) throws IOException {
-    return Agents.flags(words).httpSecurity(LOOPBACK.getAddress());
+    return Agents.options(String.join(" ", words)).httpSecurity(LOOPBACK.getAddress());
   }
 
   private Path file(String name, String type, byte[] content, String permissions)

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,16 +33,15 @@ class OptionSourcesTest {
             """);
     AgentOptions options = Agents.flags("--config", file.toString(), "--node", "from-flag");
     OptionSources sources =
-        options.complete(
-            Map.of("PACELINE_NODE", "from-env", "PACELINE_DC", "from-env", "HOME", "/x"));
+        options.read(Map.of("PACELINE_NODE", "from-env", "PACELINE_DC", "from-env", "HOME", "/x"));
 
-    GossipConfig gossip = options.gossip();
+    GossipConfig gossip = options.member().gossip().orElseThrow();
     assertThat(gossip.name()).isEqualTo("from-flag");
     assertThat(gossip.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
     assertThat(gossip.seeds()).containsExactly("10.0.0.1", "10.0.0.2:7947");
     assertThat(gossip.tags()).isEqualTo(Map.of("role", "web", "zone", "a", "dc", "from-env"));
     assertThat(gossip.allowUnencrypted()).isTrue();
-    assertThat(options.dns.config(Optional.empty()).ttls().services()).containsOnlyKeys("web", "*");
+    assertThat(options.member().dns().orElseThrow().ttls().services()).containsOnlyKeys("web", "*");
     assertThat(sources.yaml("from-flag").lines().toList())
         .containsExactly(
             "# node: \"from-flag\"",
@@ -60,7 +58,7 @@ class OptionSourcesTest {
   @Test
   void validate_output_parses_to_the_same_settings() throws IOException {
     AgentOptions given = Agents.flags("--node", "a \"b\" \\ #c", "--tag", "x=y: [z], ${v}");
-    Path printed = file(given.complete(Map.of()).yaml("n"));
+    Path printed = file(given.read(Map.of()).yaml("n"));
     GossipConfig read = gossip(Map.of(), "--config", printed.toString());
     assertThat(read.name()).isEqualTo("a \"b\" \\ #c");
     assertThat(read.tags()).containsEntry("x", "y: [z], ${v}");
@@ -141,7 +139,7 @@ class OptionSourcesTest {
   private static GossipConfig gossip(Map<String, String> environment, String... words)
       throws IOException {
     AgentOptions options = Agents.flags(words);
-    options.complete(environment);
-    return options.gossip();
+    options.read(environment);
+    return options.member().gossip().orElseThrow();
   }
 }

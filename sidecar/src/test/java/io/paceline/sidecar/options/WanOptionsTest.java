@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.wan.WanConfig;
+import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WanOptionsTest {
   private static WanConfig settings(String gossip, String options) throws IOException {
-    return Agents.options(options).wan.config(InetAddress.getByName(gossip), "dc1");
+    return Agents.member("--allow-unencrypted --bind " + gossip + " " + options)
+        .gossip()
+        .orElseThrow()
+        .wan();
   }
 
   @Test

@@ -45,6 +45,11 @@ public final class GeneratedPage {
     compare(page, actual, expected, updateCommand(STACK.getCallerClass()));
   }
 
+  /** The file must be exactly {@code text}. It is for formats that have no comments. */
+  public static void assertFileIsCurrent(Path file, String text) throws IOException {
+    compare(file, Files.readString(file), text, updateCommand(STACK.getCallerClass()));
+  }
+
   /** A cell of a Markdown table: one line, in which a bar does not end the cell. */
   public static String cell(String text) {
     return text.strip().replaceAll("\\s*\\R\\s*", " ").replace("|", "\\|");
@@ -62,7 +67,8 @@ public final class GeneratedPage {
     String message =
         """
         %s differs from the code, first in line %d. Do not edit generated text. To update it, run:
-            %s"""
+            %s\
+        """
             .formatted(page, firstDifferentLine(actual, expected), command);
     throw new AssertionFailedError(message, expected, actual);
   }

@@ -30,6 +30,6 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ApplicationClusterExtension.class)
 @Import(IsolationRegistrar.class)
-@TestPropertySource(properties = "paceline.seeds=") // without it, a test runs no customizer
+@TestPropertySource(properties = "paceline.join=") // without it, a test runs no customizer
 @ResourceLock("io.paceline.testkit.spring.WithTestCluster")
 public @interface WithTestCluster {}

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** The tests are ordered, because they are about what one test leaves to the next. */
 @Timeout(120)
-@SpringBootTest(args = "--paceline.seeds=127.0.0.1:1")
+@SpringBootTest(args = "--paceline.join=127.0.0.1:1")
 @WithTestCluster
 @TestMethodOrder(OrderAnnotation.class)
 class WithTestClusterTest {

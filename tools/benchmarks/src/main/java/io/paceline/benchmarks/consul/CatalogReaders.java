@@ -57,7 +57,7 @@ public final class CatalogReaders {
   private ServiceCatalog member(String name, String server) throws IOException {
     Paceline member =
         Paceline.builder()
-            .name(name)
+            .node(name)
             .bind("127.0.0.1:0")
             .join(seeds.toArray(String[]::new))
             .consul(server)

@@ -13,9 +13,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.SharedServices;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
 import java.io.IOException;
@@ -60,23 +58,19 @@ public final class EmbeddedMember {
   private static Paceline.Builder configure(Settings settings) throws IOException {
     Paceline.Builder builder =
         Paceline.builder()
-            .name(settings.name())
+            .node(settings.name())
             .bind(settings.name()) // its interface
-            .datacenter(settings.datacenter())
+            .dc(settings.datacenter())
             .key(Files.readString(Path.of(settings.keyFile())))
             .join(settings.seeds().toArray(String[]::new))
-            .dataDirectory(Path.of(Machine.DATA))
+            .dataDir(Path.of(Machine.DATA))
             .dns(8600);
     if (!settings.consulServers().isEmpty()) {
-      ConsulCatalogConfig reads =
-          ConsulCatalogConfig.builder()
-              .maxStale(Duration.ofSeconds(ConsulCluster.MAX_STALE_SECONDS))
-              .build();
-      SharedServices shared = SharedServices.of(List.of(ConsulCluster.SHARED_SERVICE));
       builder
           .consul(settings.consulServers().toArray(String[]::new))
           .consulToken(ConsulToken.of(ConsulCluster.MEMBER_TOKEN))
-          .consul(consul -> consul.reads(reads).shared(shared));
+          .consulMaxStale(Duration.ofSeconds(ConsulCluster.MAX_STALE_SECONDS))
+          .consulMerge(ConsulCluster.SHARED_SERVICE);
     }
     return builder;
   }

@@ -45,7 +45,7 @@ final class SpringSetup {
         port -> {
           String bind = "127.0.0.1:" + Ports.free();
           List<String> properties =
-              List.of("--paceline.bind=" + bind, "--paceline.seeds=" + String.join(",", seeds));
+              List.of("--paceline.bind=" + bind, "--paceline.join=" + String.join(",", seeds));
           seeds.add(bind);
           return properties;
         });

@@ -34,7 +34,7 @@ public final class GrpcStock {
             .start();
     Paceline member =
         Paceline.builder()
-            .name("stock-" + port)
+            .node("stock-" + port)
             .bind("127.0.0.1:" + args[1])
             .join(args[2])
             .shutdownHook(false)

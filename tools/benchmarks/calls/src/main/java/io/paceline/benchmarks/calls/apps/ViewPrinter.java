@@ -21,7 +21,7 @@ public final class ViewPrinter {
   public static void main(String[] args) throws IOException, InterruptedException {
     int port = Integer.parseInt(args[0]);
     Paceline.Builder builder =
-        Paceline.builder().name("web-" + port).bind("127.0.0.1:" + port).join(args[1]);
+        Paceline.builder().node("web-" + port).bind("127.0.0.1:" + port).join(args[1]);
     Paceline member = (args.length > 2 ? builder.dns(Integer.parseInt(args[2])) : builder).start();
     member.register("web", port);
     member.catalog().watch("web", event -> print(member.catalog().lookup("web")));

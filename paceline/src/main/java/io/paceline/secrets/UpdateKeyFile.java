@@ -1,8 +1,6 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
 import io.paceline.dns.config.UpdateKey;
-import io.paceline.secrets.KeyFileException;
-import io.paceline.secrets.SecretFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,7 +1,5 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
-import io.paceline.secrets.KeyFileException;
-import io.paceline.secrets.SecretFile;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +17,7 @@ public record TlsFiles(Path certificate, Path key) {
     return read(Optional.empty());
   }
 
-  /** The same for mutual TLS, if there is a CA. */
+  /** Reads the files for mutual TLS if there is a CA, and otherwise as {@link #read()} does. */
   public PemTls read(Optional<Path> ca) throws KeyFileException {
     SecretFile.read("TLS key file", key);
     try {

@@ -1,10 +1,10 @@
-package io.paceline.sidecar.options;
+package io.paceline.settings;
 
 /** An address that must not be listened on without protection. */
 public final class UnsafeBindException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
-  UnsafeBindException(String message) {
+  public UnsafeBindException(String message) {
     super(message);
   }
 }

@@ -1,0 +1,88 @@
+package io.paceline.spring;
+
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import io.paceline.settings.ValueType.Shape;
+import io.paceline.settings.Variables;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * Reads the {@link Settings} of a member from Spring's property sources. Their texts are parsed as
+ * the agent's are, so a variable such as {@code PACELINE_JOIN} means the same to both.
+ */
+final class MemberProperties {
+  private final Environment environment;
+  private final Iterable<ConfigurationPropertySource> sources;
+
+  MemberProperties(Environment environment, Iterable<ConfigurationPropertySource> sources) {
+    this.environment = environment;
+    this.sources = sources;
+  }
+
+  /** Returns the settings that are properties. */
+  static List<Setting<?>> settings() {
+    return Stream.concat(Settings.all().stream(), Settings.secrets().stream()).toList();
+  }
+
+  /**
+   * Returns the values of the properties that are set and not empty.
+   *
+   * @throws IllegalArgumentException naming a property that is invalid
+   */
+  SettingValues read() {
+    SettingValues values = new SettingValues(Setting::property);
+    for (Setting<?> setting : settings()) {
+      texts(setting)
+          .filter(texts -> !texts.equals(List.of("")))
+          .ifPresent(texts -> values.parse(setting, texts, setting.property()));
+    }
+    Variables.readConsulToken(environment::getProperty, values);
+    return values;
+  }
+
+  /** Whether a property is set, even to an empty value. */
+  boolean isSet(Setting<?> setting) {
+    return texts(setting).isPresent();
+  }
+
+  /**
+   * The first source that has the property decides. A single text is taken as it is, because Spring
+   * would split it at every comma, also in the seed {@code exec:COMMAND}.
+   */
+  private Optional<List<String>> texts(Setting<?> setting) {
+    ConfigurationPropertyName name = ConfigurationPropertyName.of(setting.property());
+    Shape shape = setting.type().shape();
+    for (ConfigurationPropertySource source : sources) {
+      Binder binder = binder(List.of(source));
+      if (source.getConfigurationProperty(name) != null) {
+        return Optional.of(List.of(binder.bind(name, Bindable.of(String.class)).orElse("")));
+      }
+      if (shape == Shape.LIST && source.getConfigurationProperty(name.append("[0]")) != null) {
+        return Optional.of(binder.bind(name, Bindable.listOf(String.class)).get());
+      }
+    }
+    return shape == Shape.PAIRS ? pairs(name) : Optional.empty();
+  }
+
+  /** As with every map in Spring, all sources add their entries. */
+  private Optional<List<String>> pairs(ConfigurationPropertyName name) {
+    return Optional.ofNullable(
+            binder(sources).bind(name, Bindable.mapOf(String.class, String.class)).orElse(null))
+        .map(
+            map ->
+                map.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList());
+  }
+
+  private Binder binder(Iterable<ConfigurationPropertySource> from) {
+    return new Binder(from, new PropertySourcesPlaceholdersResolver(environment));
+  }
+}

@@ -1,0 +1,101 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.Paceline;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** An application with {@code paceline.consul}, against a real Consul server. */
+@Interop
+class AgentlessApplicationTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static ConsulProcess consul;
+
+  @ImportAutoConfiguration({
+    PacelineAutoConfiguration.class,
+    PacelineDiscoveryAutoConfiguration.class,
+    PacelineRegistrationAutoConfiguration.class
+  })
+  static class App {}
+
+  @BeforeAll
+  static void startConsul() throws Exception {
+    consul = ConsulProcess.startDev();
+    consul.put("/v1/agent/service/register", "{\"Name\":\"legacy\",\"Port\":70}");
+  }
+
+  @AfterAll
+  static void stopConsul() throws Exception {
+    consul.close();
+  }
+
+  @Test
+  void without_gossip_it_is_in_consul_until_it_stops_and_finds_consuls_services() throws Exception {
+    try (ConfigurableApplicationContext orders = start("orders", "paceline.node=alone")) {
+      PacelineLifecycle lifecycle = orders.getBean(PacelineLifecycle.class);
+      assertThat(lifecycle.paceline().hasGossip()).isFalse();
+      awaitPassingInConsul("orders");
+      awaitPort(orders, "legacy", 70);
+      assertThat(NodeHealth.of(lifecycle, "up", "unknown", "down").status()).isEqualTo("up");
+    }
+    assertThat(consul.get("/v1/catalog/node/paceline-alone")).isEqualToIgnoringWhitespace("null");
+  }
+
+  @Test
+  void with_gossip_it_finds_the_services_of_both() throws Exception {
+    try (Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
+        ConfigurableApplicationContext shop =
+            start(
+                "shop",
+                "paceline.bind=127.0.0.1:0",
+                "paceline.join=127.0.0.1:" + peer.node().address().getPort())) {
+      peer.register("stock", 71);
+
+      awaitPassingInConsul("shop");
+      awaitPort(shop, "legacy", 70);
+      awaitPort(shop, "stock", 71);
+      assertThat(peer.service("shop").await(TIMEOUT).instance().port()).isEqualTo(9090);
+    }
+  }
+
+  private static ConfigurableApplicationContext start(String name, String... properties) {
+    return new SpringApplicationBuilder(App.class)
+        .web(WebApplicationType.NONE)
+        .properties(
+            "spring.application.name=" + name,
+            "paceline.consul=" + consul.http(),
+            "paceline.registration.port=9090")
+        .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
+  }
+
+  private static void awaitPassingInConsul(String service) {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> consul.get("/v1/health/service/" + service + "?passing").contains("9090"));
+  }
+
+  private static void awaitPort(ConfigurableApplicationContext caller, String service, int port) {
+    DiscoveryClient client = caller.getBean(DiscoveryClient.class);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreException(ServiceUnknownException.class)
+        .until(
+            () -> client.getInstances(service).stream().map(ServiceInstance::getPort).toList(),
+            List.of(port)::equals);
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.settings;
+
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.SeedProvider;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** What a Java program adds to the settings, because it is code and not text. Not thread-safe. */
+public final class Customizations {
+  public final List<SeedProvider> seedProviders = new ArrayList<>();
+  public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();
+  public final List<UnaryOperator<DnsConfig.Builder>> dns = new ArrayList<>();
+  public final List<UnaryOperator<ConsulConfig.Builder>> consulConnection = new ArrayList<>();
+  public final List<UnaryOperator<ConsulCatalogConfig.Builder>> consulReads = new ArrayList<>();
+
+  /** Creates customizations that change nothing. */
+  public Customizations() {}
+
+  static <B> B apply(List<UnaryOperator<B>> changes, B builder) {
+    B changed = builder;
+    for (UnaryOperator<B> change : changes) {
+      changed = change.apply(changed);
+    }
+    return changed;
+  }
+}

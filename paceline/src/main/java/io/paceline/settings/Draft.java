@@ -1,0 +1,68 @@
+package io.paceline.settings;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.wan.WanConfig;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+
+/** The builders of a member's parts, while the settings are applied to them. Not thread-safe. */
+final class Draft {
+  final GossipConfig.Builder gossip;
+  final WanConfig.Builder wan = WanConfig.builder();
+  final DnsConfig.Builder dns = DnsConfig.builder();
+  final TtlConfig.Builder ttls = TtlConfig.builder();
+  final ResponseConfig.Builder responses = ResponseConfig.builder();
+  final UpdateConfig.Builder updates = UpdateConfig.builder();
+  final ClientLimits.Builder clientLimits = ClientLimits.builder();
+  final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
+
+  Draft(String name) {
+    gossip = GossipConfig.builder(name);
+  }
+
+  void domains(List<String> domains) {
+    dns.domain(domains.get(0)).alternativeDomains(domains.subList(1, domains.size()));
+  }
+
+  void updateLease(Duration lease) {
+    if (lease.isZero()) {
+      updates.noDefaultLease();
+    } else {
+      updates.defaultLease(lease);
+    }
+  }
+
+  /** Resolves the names once, so that a mistyped one is found at the start. */
+  void recursors(List<String> servers) throws BindException {
+    for (String server : servers) {
+      try {
+        InetAddress unused =
+            InetAddress.getByName(HostAndPort.parse(server, RecursorConfig.DEFAULT_PORT).host());
+      } catch (UnknownHostException e) {
+        BindException failure = new BindException("\"" + server + "\" cannot be resolved");
+        failure.initCause(e);
+        throw failure;
+      }
+    }
+    dns.recursors(RecursorConfig.builder().servers(servers).build());
+  }
+
+  /** Returns the DNS server's builder, with the groups of settings put into it. */
+  DnsConfig.Builder completeDns() {
+    return dns.ttls(ttls.build())
+        .responses(responses.build())
+        .updates(updates.build())
+        .clientLimits(clientLimits.build());
+  }
+}

@@ -1,0 +1,81 @@
+package io.paceline.settings;
+
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.files.FileProblem;
+import io.paceline.files.FollowedFile;
+import io.paceline.secrets.KeyFileException;
+import io.paceline.secrets.SecretFile;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The files of tokens, DNS update keys and certificates that settings have named. Each follows its
+ * changes by itself. This list lets the agent reload them at once, and watch the dates of
+ * certificates. Thread-safe.
+ */
+public final class LoadedFiles {
+  private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
+  private final Map<String, PemTls> certificates = new ConcurrentSkipListMap<>();
+
+  LoadedFiles() {}
+
+  /**
+   * Reads the file of a setting, and follows it from now on.
+   *
+   * @param what describes the file in messages
+   * @param parser rejects a content by an {@link IllegalArgumentException} that does not show it
+   */
+  public <C, T> Supplier<T> follow(
+      Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
+      throws IOException {
+    FollowedFile<T> file =
+        new FollowedFile<>(what, source, content -> parse(what, content, parser), System::nanoTime);
+    secrets.put(setting.name(), file);
+    return file;
+  }
+
+  private static <C, T> T parse(String what, C content, Function<C, T> parser)
+      throws KeyFileException {
+    try {
+      return parser.apply(content);
+    } catch (IllegalArgumentException e) {
+      throw new KeyFileException(what + ": " + e.getMessage());
+    }
+  }
+
+  /** Follows a file with an ACL token of Consul. */
+  public ConsulToken followToken(Setting<?> setting, Path file) throws IOException {
+    return ConsulToken.following(
+        follow(setting, "token file " + file, () -> readToken(file), ConsulToken::of));
+  }
+
+  /** Its mode is not checked, because Consul's own programs may share the file. */
+  private static String readToken(Path file) throws KeyFileException {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException e) {
+      throw SecretFile.unusable("token file", file, FileProblem.describe(file, e));
+    }
+  }
+
+  public boolean hasSecrets() {
+    return !secrets.isEmpty();
+  }
+
+  /** Reads all tokens and keys now. Returns one message for each file that is unusable. */
+  public List<String> reloadSecrets() {
+    return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
+  }
+
+  /** The TLS files by their use: {@code consul}, {@code dns}, {@code http} or {@code wan}. */
+  public Map<String, PemTls> certificates() {
+    return certificates;
+  }
+}

@@ -1,0 +1,23 @@
+package io.paceline.settings;
+
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.MdnsConfig;
+import io.paceline.gossip.GossipConfig;
+import java.util.Optional;
+
+/**
+ * The complete configurations of a member's parts.
+ *
+ * @param gossip absent if Consul is the only source
+ * @param anyPort whether gossip may take a free port if its own is in use
+ * @param address the address of this process in Consul, if there is no gossip to choose it
+ */
+public record MemberConfig(
+    String name,
+    String datacenter,
+    Optional<GossipConfig> gossip,
+    boolean anyPort,
+    Optional<String> address,
+    Optional<DnsConfig> dns,
+    Optional<MdnsConfig> mdns,
+    Optional<AgentlessConfig> consul) {}

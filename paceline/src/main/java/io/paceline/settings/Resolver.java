@@ -1,0 +1,445 @@
+package io.paceline.settings;
+
+import static io.paceline.settings.Customizations.apply;
+
+import io.paceline.consul.RegistrySync;
+import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.ServiceSource;
+import io.paceline.consul.config.SharedServices;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.files.FileProblem;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.secrets.KeyFileException;
+import io.paceline.secrets.TlsFiles;
+import io.paceline.secrets.UpdateKeyFile;
+import io.paceline.seeds.SeedSyntax;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Derives the configurations of a member's parts from its settings. A setting that stands alone has
+ * its effect in {@link Settings}. This class has the rules that involve several settings.
+ */
+public final class Resolver {
+  private static final String DATACENTER_TAG = "dc";
+
+  /** With a suffix and Consul's prefix, a name is still one DNS label of 63 bytes. */
+  private static final int HOST_CHARS_MAX = 45;
+
+  private final SettingValues values;
+  private final Customizations custom;
+  private final String name;
+  private final String datacenter;
+  private final Draft draft;
+
+  private Resolver(SettingValues values, Customizations custom) {
+    this.values = values;
+    this.custom = custom;
+    name = values.get(Settings.NODE).orElseGet(() -> defaultName(UUID.randomUUID()));
+    datacenter = values.get(Settings.DC).orElse(Settings.DEFAULT_DATACENTER);
+    draft = new Draft(name);
+  }
+
+  /**
+   * Checks the settings, reads their files and resolves their addresses. It binds no port.
+   *
+   * @throws IllegalArgumentException naming the invalid setting and the rule
+   * @throws java.net.BindException if this host lacks an address at the moment
+   * @throws KeyFileException if the file of a key, a token or a certificate is unusable
+   */
+  public static MemberConfig resolve(SettingValues values, Customizations custom)
+      throws IOException {
+    return new Resolver(values, custom).member();
+  }
+
+  private MemberConfig member() throws IOException {
+    requireAtMostOne(Settings.KEY, Settings.KEY_FILE);
+    requireAtMostOne(Settings.CONSUL_TOKEN, Settings.CONSUL_TOKEN_FILE);
+    for (Setting<?> setting : values.given()) {
+      applyAlone(setting);
+    }
+    Optional<AgentlessConfig> consul = consul();
+    return consul.isEmpty() || asksForGossip() ? withGossip(consul) : withoutGossip(consul.get());
+  }
+
+  private void requireAtMostOne(Setting<?> one, Setting<?> other) {
+    if (values.has(one) && values.has(other)) {
+      throw new IllegalArgumentException(values.names(one, other) + " must not both be given");
+    }
+  }
+
+  private <T> void applyAlone(Setting<T> setting) throws IOException {
+    Optional<Setting<?>> missing = setting.prerequisite().filter(other -> !values.has(other));
+    if (missing.isPresent()) {
+      throw new IllegalArgumentException(
+          values.name(setting) + " needs " + values.name(missing.get()));
+    }
+    Optional<Setting.Effect<T>> effect = setting.effect();
+    if (effect.isPresent()) {
+      values.naming(
+          setting,
+          () -> {
+            effect.get().apply(draft, required(setting));
+            return draft;
+          });
+    }
+  }
+
+  private <T> T required(Setting<T> setting) {
+    return values.get(setting).orElseThrow();
+  }
+
+  /** Unlike agents, several programs run on one host, so the host's name is not enough. */
+  private static String defaultName(UUID suffix) {
+    String host = LocalAddress.hostName().orElse("member").replaceFirst("\\..*", "");
+    return host.substring(0, Math.min(host.length(), HOST_CHARS_MAX))
+        + "-"
+        + suffix.toString().substring(0, 8);
+  }
+
+  // ---- gossip ----
+
+  private boolean asksForGossip() {
+    return hasKey()
+        || Stream.of(Settings.JOIN, Settings.BIND, Settings.CONSUL_LAN).anyMatch(values::has)
+        || !custom.seedProviders.isEmpty()
+        || !custom.gossip.isEmpty();
+  }
+
+  private boolean hasKey() {
+    return values.has(Settings.KEY) || values.has(Settings.KEY_FILE);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal address that was configured is not the default
+  private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
+    String byDefault = hasKey() ? ":" + GossipConfig.DEFAULT_PORT : "127.0.0.1";
+    InetSocketAddress bind =
+        values.localAddress(
+            Settings.BIND, values.get(Settings.BIND).orElse(byDefault), GossipConfig.DEFAULT_PORT);
+    GossipConfig config = withStableName(gossip(bind));
+    // A customization may have set the tag.
+    String dc =
+        config.tags().getOrDefault(DATACENTER_TAG, config.consulLanPool().orElse(datacenter));
+    // An advertised port does not lead to another one.
+    boolean anyPort =
+        !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
+    return new MemberConfig(
+        config.name(),
+        dc,
+        Optional.of(announcing(config, dc, consul)),
+        anyPort,
+        Optional.empty(),
+        dns(consul),
+        mdns(),
+        consul);
+  }
+
+  private GossipConfig gossip(InetSocketAddress bind) throws IOException {
+    GossipConfig.Builder gossip = draft.gossip.bind(bind).wan(wan(bind.getAddress()));
+    requireEncryption(bind.getAddress());
+    requireOneDatacenter();
+    values.naming(
+        Settings.JOIN,
+        () -> SeedSyntax.configure(gossip, values.list(Settings.JOIN), custom.seedProviders));
+    GossipTuning.Builder tuning =
+        values.get(Settings.PROFILE).orElse(GossipTuning.Profile.LAN).tuning();
+    values.get(Settings.RECONNECT_TIMEOUT).ifPresent(tuning::reconnectTimeout);
+    gossip.tuning(tuning.build());
+    if (values.has(Settings.CONSUL_LAN)) {
+      gossip.consulLanPool(datacenter);
+    }
+    // The node follows the interface or block of the bind address, else that of the advertised one.
+    for (Setting<String> address : List.of(Settings.ADVERTISE, Settings.BIND)) {
+      if (values.has(address)) {
+        LocalAddress.network(required(address)).ifPresent(gossip::network);
+      }
+    }
+    return apply(custom.gossip, gossip).build();
+  }
+
+  /** {@link GossipConfig} has the same rule, but its message cannot name the settings. */
+  private void requireEncryption(InetAddress ip) {
+    Encryption encryption = values.get(Settings.ENCRYPTION).orElse(Encryption.REQUIRE);
+    boolean open = !hasKey() || encryption != Encryption.REQUIRE;
+    if (open && !values.has(Settings.ALLOW_UNENCRYPTED) && !ip.isLoopbackAddress()) {
+      String reason =
+          hasKey()
+              ? "while encryption is not required: any host could join; remove "
+                  + values.name(Settings.ENCRYPTION)
+              : "without a key: any host could read it and join; create a key with"
+                  + " 'paceline keygen --file FILE' and give "
+                  + values.name(Settings.KEY_FILE)
+                  + " FILE";
+      throw new UnsafeBindException(
+          "will not gossip on %s %s, or give %s"
+              .formatted(ip.getHostAddress(), reason, values.name(Settings.ALLOW_UNENCRYPTED)));
+    }
+  }
+
+  private void requireOneDatacenter() {
+    String tagged =
+        values.get(Settings.TAG).orElse(Map.of()).getOrDefault(DATACENTER_TAG, datacenter);
+    if (!tagged.equals(datacenter)) {
+      throw new IllegalArgumentException(
+          "tag dc=%s contradicts the datacenter (%s); set the datacenter with %s only"
+              .formatted(tagged, datacenter, values.name(Settings.DC)));
+    }
+  }
+
+  /** A data directory belongs to one name, so a default name is derived from its path. */
+  private GossipConfig withStableName(GossipConfig config) {
+    if (values.has(Settings.NODE)
+        || !config.name().equals(name)
+        || config.dataDirectory().isEmpty()) {
+      return config;
+    }
+    String directory = config.dataDirectory().get().toAbsolutePath().normalize().toString();
+    UUID stable = UUID.nameUUIDFromBytes(directory.getBytes(StandardCharsets.UTF_8));
+    return config.toBuilder().name(defaultName(stable)).build();
+  }
+
+  /** Adds what peers and gateways must know of the other parts. */
+  private static GossipConfig announcing(
+      GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
+    GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
+    if (consul.filter(AgentlessConfig::register).isPresent()) {
+      complete.tag(ClusterMember.ACCESS_TAG, datacenter);
+      complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
+    }
+    WanConfig wan = gossip.wan();
+    if (wan.isCandidate() && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
+      complete.wan(wan.toBuilder().externalSource(true).build());
+    }
+    return complete.build();
+  }
+
+  // ---- other datacenters ----
+
+  private WanConfig wan(InetAddress gossip) throws IOException {
+    Setting<?>[] files = {Settings.WAN_CA_FILE, Settings.WAN_CERT_FILE, Settings.WAN_KEY_FILE};
+    if (values.hasAllOrNone(files)) {
+      readGatewayCertificate();
+      return draft.wan.build();
+    }
+    WanConfig plain = draft.wan.build();
+    InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
+    if (ip.isLoopbackAddress()) {
+      // For trying it out: the datacenter that is joined needs no further setting.
+      return draft.wan.candidate(!plain.exports().isEmpty() || !plain.imports().isEmpty()).build();
+    }
+    if (plain.isCandidate()) {
+      throw new UnsafeBindException(
+          "will not link datacenters on %s without TLS: any host could read and add services; give %s"
+              .formatted(ip.getHostAddress(), values.names(files)));
+    }
+    return plain;
+  }
+
+  /** Finds a certificate that other gateways would reject, before any port is bound. */
+  private void readGatewayCertificate() throws KeyFileException {
+    PemTls tls =
+        new TlsFiles(required(Settings.WAN_CERT_FILE), required(Settings.WAN_KEY_FILE))
+            .read(values.get(Settings.WAN_CA_FILE));
+    Optional<String> unfit =
+        tls.unfitness(
+            values.get(Settings.WAN_VERIFY_NAMES).map(on -> WanConfig.certificateName(datacenter)));
+    if (unfit.isPresent()) {
+      throw new KeyFileException(
+          "%s: %s; 'paceline tls %s' creates a certificate"
+              .formatted(values.name(Settings.WAN_CERT_FILE), unfit.get(), datacenter));
+    }
+    values.files().certificates().put("wan", tls);
+  }
+
+  // ---- DNS ----
+
+  private Optional<DnsConfig> dns(Optional<AgentlessConfig> consul) throws IOException {
+    if (!values.has(Settings.DNS)) {
+      return Optional.empty();
+    }
+    if (!values.has(Settings.DNS_ALLOW_STALE)
+        && consul.filter(Resolver::refusesStale).isPresent()) {
+      draft.dns.allowStale(false);
+    }
+    if (values.hasAllOrNone(
+        Settings.DNS_TLS, Settings.DNS_TLS_CERT_FILE, Settings.DNS_TLS_KEY_FILE)) {
+      draft.dns.tls(dnsOverTls());
+    }
+    List<Path> keyFiles = values.list(Settings.DNS_UPDATE_KEY_FILE);
+    if (!keyFiles.isEmpty()) {
+      draft.updates.keySource(
+          values
+              .files()
+              .follow(
+                  Settings.DNS_UPDATE_KEY_FILE,
+                  "the DNS update keys",
+                  () -> UpdateKeyFile.read(keyFiles),
+                  keys -> UpdateConfig.builder().keys(keys).build().keys()));
+    }
+    return Optional.of(apply(custom.dns, draft.completeDns()).build());
+  }
+
+  /**
+   * Without stale reads, Consul's data is served only while it is fresh (Consul: {@code allow_stale
+   * = false}). If it is merged with gossip, which is always fresh, it is still served.
+   */
+  private static boolean refusesStale(AgentlessConfig consul) {
+    return consul.source() == ServiceSource.CONSUL
+        && consul.reads().consistency() != ReadConsistency.STALE;
+  }
+
+  private DnsTlsConfig dnsOverTls() throws IOException {
+    InetSocketAddress address =
+        values.localAddress(
+            Settings.DNS_TLS, required(Settings.DNS_TLS), DnsTlsConfig.DEFAULT_PORT);
+    TlsFiles files =
+        new TlsFiles(required(Settings.DNS_TLS_CERT_FILE), required(Settings.DNS_TLS_KEY_FILE));
+    values.files().certificates().put("dns", files.read());
+    return DnsTlsConfig.builder(files.certificate(), files.key()).bind(address).build();
+  }
+
+  private Optional<MdnsConfig> mdns() throws IOException {
+    List<InetAddress> links = new ArrayList<>();
+    for (String link : values.list(Settings.MDNS)) {
+      InetSocketAddress address = values.localAddress(Settings.MDNS, link, 0);
+      if (address.getPort() != 0) {
+        throw new IllegalArgumentException(
+            values.name(Settings.MDNS) + " takes no port: it is always 5353");
+      }
+      links.add(address.getAddress());
+    }
+    if (links.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        MdnsConfig.builder(links.get(0))
+            .otherLinks(links.subList(1, links.size()))
+            .publish(values.list(Settings.MDNS_PUBLISH))
+            .browse(values.list(Settings.MDNS_BROWSE))
+            .build());
+  }
+
+  // ---- Consul ----
+
+  private Optional<AgentlessConfig> consul() throws IOException {
+    if (!values.has(Settings.CONSUL)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new AgentlessConfig(
+            apply(custom.consulConnection, consulServers()).build(),
+            apply(custom.consulReads, draft.reads).build(),
+            values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
+            values.naming(
+                Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
+            values.get(Settings.CONSUL_REGISTER).orElse(true)));
+  }
+
+  private ConsulConfig.Builder consulServers() throws IOException {
+    boolean hasFiles =
+        values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE)
+            || values.has(Settings.CONSUL_CA_FILE);
+    boolean tls = hasFiles || values.has(Settings.CONSUL_TLS_SERVER_NAME);
+    // With a setting for TLS, "host:port" means HTTPS.
+    String[] addresses =
+        values.list(Settings.CONSUL).stream()
+            .map(address -> address.contains("://") || !tls ? address : "https://" + address)
+            .toArray(String[]::new);
+    ConsulConfig plain = values.naming(Settings.CONSUL, () -> ConsulConfig.of(addresses));
+    if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
+      throw new IllegalArgumentException(
+          "TLS is configured, but every address in %s begins with http://"
+              .formatted(values.name(Settings.CONSUL)));
+    }
+    ConsulConfig.Builder servers = plain.toBuilder();
+    values.get(Settings.CONSUL_TLS_SERVER_NAME).ifPresent(servers::tlsServerName);
+    values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
+    if (values.has(Settings.CONSUL_TOKEN_FILE)) {
+      Path file = required(Settings.CONSUL_TOKEN_FILE);
+      servers.token(values.files().followToken(Settings.CONSUL_TOKEN_FILE, file));
+    }
+    if (hasFiles) {
+      PemTls files = readConsulTls();
+      values.files().certificates().put("consul", files);
+      servers.tls(files.context());
+    }
+    return servers;
+  }
+
+  private PemTls readConsulTls() throws KeyFileException {
+    Path ca = values.get(Settings.CONSUL_CA_FILE).orElse(null);
+    try {
+      return values.has(Settings.CONSUL_CERT_FILE)
+          ? PemTls.mutual(
+              ca, required(Settings.CONSUL_CERT_FILE), required(Settings.CONSUL_KEY_FILE))
+          : PemTls.client(ca);
+    } catch (IOException e) {
+      String reason =
+          e instanceof FileSystemException failure && failure.getFile() != null
+              ? failure.getFile() + ": " + FileProblem.describe(Path.of(failure.getFile()), e)
+              : e.getMessage();
+      throw new KeyFileException("could not use Consul's TLS files: " + reason);
+    }
+  }
+
+  private MemberConfig withoutGossip(AgentlessConfig consul) throws IOException {
+    Set<Setting<?>> identity = Set.of(Settings.NODE, Settings.DC, Settings.ADVERTISE);
+    Set<String> parts = Set.of(Settings.DNS.section(), Settings.CONSUL.section());
+    for (Setting<?> setting : values.given()) {
+      if (!identity.contains(setting) && !parts.contains(setting.section())) {
+        throw needsGossip(values.name(setting));
+      }
+    }
+    if (!consul.showsConsul()) {
+      throw needsGossip(values.name(Settings.CATALOG_SOURCE) + " gossip");
+    }
+    return new MemberConfig(
+        name,
+        datacenter,
+        Optional.empty(),
+        false,
+        Optional.of(addressInConsul(consul)),
+        dns(Optional.of(consul)),
+        Optional.empty(),
+        Optional.of(consul));
+  }
+
+  private String addressInConsul(AgentlessConfig consul) throws IOException {
+    if (!values.has(Settings.ADVERTISE)) {
+      return consul.register() ? consul.servers().sourceAddress() : "127.0.0.1";
+    }
+    InetSocketAddress given = LocalAddress.parse(required(Settings.ADVERTISE), 0);
+    if (given.getPort() != 0) {
+      throw needsGossip("a port in " + values.name(Settings.ADVERTISE));
+    }
+    return given.getAddress().getHostAddress();
+  }
+
+  private IllegalArgumentException needsGossip(String what) {
+    return new IllegalArgumentException(
+        "%s needs gossip, which is off because only Consul is configured: give %s too"
+            .formatted(what, values.name(Settings.JOIN)));
+  }
+}

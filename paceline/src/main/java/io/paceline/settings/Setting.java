@@ -1,0 +1,125 @@
+package io.paceline.settings;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declaration of one setting, from which each of its spellings is derived. It is completed in
+ * the initializer of its table, and does not change afterwards.
+ */
+public final class Setting<T> {
+  /** Passes the value of a setting to the builder of a part. */
+  interface Effect<T> {
+    void apply(Draft to, T value) throws IOException;
+  }
+
+  private final String section;
+  private final String name;
+  private final ValueType<T> type;
+  private final List<String> help = new ArrayList<>();
+  private String defaultText = "";
+  private @Nullable Setting<?> prerequisite;
+  private @Nullable Effect<T> effect;
+
+  /**
+   * Begins the declaration of a setting. In its help, literal text is in single quotes, and other
+   * settings are named by their flags.
+   *
+   * @param section the heading under which the help lists it
+   * @param name lower-case words with hyphens, such as {@code wan-join}
+   * @param summary the first line of its help, without a capital letter or a full stop
+   */
+  public Setting(String section, String name, ValueType<T> type, String summary) {
+    this.section = section;
+    this.name = name;
+    this.type = type;
+    help.add(summary);
+  }
+
+  /** Adds whole sentences to the help. */
+  public Setting<T> details(String sentences) {
+    help.add(sentences);
+    return this;
+  }
+
+  /** States the default in the help, as a value or in words. */
+  public Setting<T> byDefault(String text) {
+    defaultText = text;
+    return this;
+  }
+
+  /** Makes it an error to give this setting without the other one. */
+  public Setting<T> needs(Setting<?> other) {
+    prerequisite = other;
+    return this;
+  }
+
+  /** Declares what the value changes if it is given. */
+  Setting<T> sets(Effect<T> change) {
+    effect = change;
+    return this;
+  }
+
+  public String section() {
+    return section;
+  }
+
+  public ValueType<T> type() {
+    return type;
+  }
+
+  /** The summary, followed by any details. */
+  public List<String> help() {
+    return List.copyOf(help);
+  }
+
+  /** The default as the help states it; empty if it states none. */
+  public String defaultText() {
+    return defaultText;
+  }
+
+  Optional<Setting<?>> prerequisite() {
+    return Optional.ofNullable(prerequisite);
+  }
+
+  Optional<Effect<T>> effect() {
+    return Optional.ofNullable(effect);
+  }
+
+  /** The key in the agent's file: {@code wan-join}. */
+  public String name() {
+    return name;
+  }
+
+  /** The agent's flag: {@code --wan-join}. */
+  public String flag() {
+    return "--" + name;
+  }
+
+  /** The environment variable: {@code PACELINE_WAN_JOIN}. */
+  public String variable() {
+    return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /** Spring's property, with a dot after the name of a part: {@code paceline.wan.join}. */
+  public String property() {
+    return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul)-", "$1.");
+  }
+
+  /** The method of the Java builder: {@code wanJoin}. */
+  public String method() {
+    return Pattern.compile("-(.)")
+        .matcher(name)
+        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,125 @@
+package io.paceline.settings;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.gossip.host.LocalAddress;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The settings that a user has given, with their values. Error messages spell a setting as that
+ * user does: as a flag, a property or a method. Not thread-safe.
+ */
+public final class SettingValues {
+  /** Work with the value of a setting, such as resolving an address. */
+  public interface Step<R> {
+    R run() throws IOException;
+  }
+
+  private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
+  private final Function<Setting<?>, String> spelling;
+  private final LoadedFiles files = new LoadedFiles();
+
+  /** Creates an empty collection whose messages use this spelling, such as {@link Setting#flag}. */
+  public SettingValues(Function<Setting<?>, String> spelling) {
+    this.spelling = spelling;
+  }
+
+  /** Gives or replaces a value. An empty list, or a switch that is off, counts as absent. */
+  public <T> void set(Setting<T> setting, T value) {
+    requireNonNull(value, setting.name());
+    boolean isOff = setting.type().shape() == ValueType.Shape.SWITCH && value.equals(false);
+    if (isOff || (value instanceof List<?> list && list.isEmpty())) {
+      values.remove(setting);
+    } else {
+      values.put(setting, value);
+    }
+  }
+
+  /**
+   * Gives or replaces a value that is written as text.
+   *
+   * @param source what the user has called the setting, for the message of an error
+   * @throws IllegalArgumentException if the texts are not of the setting's type
+   */
+  public <T> void parse(Setting<T> setting, List<String> texts, String source) {
+    try {
+      set(setting, setting.type().parse(texts));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(source + " " + e.getMessage(), e);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // set() stores only a T for a Setting<T>
+  public <T> Optional<T> get(Setting<T> setting) {
+    return Optional.ofNullable((T) values.get(setting));
+  }
+
+  /** Returns the elements of a list, which has none if it is not given. */
+  public <E> List<E> list(Setting<List<E>> setting) {
+    return get(setting).orElse(List.of());
+  }
+
+  public boolean has(Setting<?> setting) {
+    return values.containsKey(setting);
+  }
+
+  Set<Setting<?>> given() {
+    return values.keySet();
+  }
+
+  /** The files that have been read for these settings. */
+  public LoadedFiles files() {
+    return files;
+  }
+
+  /** Returns the user's spelling of a setting. */
+  public String name(Setting<?> setting) {
+    return spelling.apply(setting);
+  }
+
+  /** Returns the user's spellings of several settings, as in "a, b and c". */
+  String names(Setting<?>... settings) {
+    return ValueType.enumerate(Stream.of(settings).map(this::name).toList(), "and");
+  }
+
+  /**
+   * Returns whether all of these settings are given.
+   *
+   * @throws IllegalArgumentException if only some of them are
+   */
+  public boolean hasAllOrNone(Setting<?>... settings) {
+    long count = Stream.of(settings).filter(this::has).count();
+    if (count != 0 && count != settings.length) {
+      throw new IllegalArgumentException(names(settings) + " must be given together");
+    }
+    return count != 0;
+  }
+
+  /** Resolves an address of this host, which is the text of this setting. */
+  public InetSocketAddress localAddress(Setting<?> setting, String text, int defaultPort)
+      throws IOException {
+    return naming(setting, () -> LocalAddress.parse(text, defaultPort));
+  }
+
+  /** Runs a step, and puts the name of the setting before the message of an invalid value. */
+  public <R> R naming(Setting<?> setting, Step<R> step) throws IOException {
+    try {
+      return step.run();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name(setting) + ": " + e.getMessage(), e);
+    } catch (BindException e) {
+      BindException named = new BindException(name(setting) + ": " + e.getMessage());
+      named.initCause(e);
+      throw named;
+    }
+  }
+}

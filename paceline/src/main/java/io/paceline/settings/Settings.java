@@ -1,0 +1,582 @@
+package io.paceline.settings;
+
+import static io.paceline.settings.ValueType.ADDRESS;
+import static io.paceline.settings.ValueType.BOOLEAN;
+import static io.paceline.settings.ValueType.COUNT;
+import static io.paceline.settings.ValueType.DIRECTORY;
+import static io.paceline.settings.ValueType.FILE;
+import static io.paceline.settings.ValueType.NAME;
+import static io.paceline.settings.ValueType.SWITCH;
+import static io.paceline.settings.ValueType.TIME;
+import static io.paceline.settings.ValueType.choice;
+import static io.paceline.settings.ValueType.list;
+import static io.paceline.settings.ValueType.pairs;
+import static io.paceline.settings.ValueType.single;
+import static io.paceline.settings.ValueType.text;
+
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.ServiceSource;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.host.Cidr;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.secrets.KeyFile;
+import io.paceline.seeds.SeedSyntax;
+import io.paceline.validation.Arguments;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The table of a member's settings. The agent's flags, variables and file, Spring's properties and
+ * metadata, and the reference pages are all derived from it.
+ *
+ * <p>To add a setting, add a row here and a method of its name to {@code Paceline.Builder}. A row
+ * without {@code sets} is read by {@link Resolver}, because its effect depends on other settings.
+ */
+public final class Settings {
+  /** Consul's default name of a datacenter. */
+  public static final String DEFAULT_DATACENTER = "dc1";
+
+  /** Consul's port for DNS. */
+  public static final int DNS_PORT = 8600;
+
+  private static final SelectionPolicy NEAREST =
+      SelectionPolicy.builder().locality(SelectionPolicy.Locality.SHORTEST_ROUND_TRIP).build();
+
+  private static final List<Setting<?>> ALL = new ArrayList<>();
+
+  // ---- Cluster ----
+
+  public static final Setting<String> NODE =
+      cluster("node", NAME, "name of this member; unique in the cluster")
+          .byDefault("the host name with a suffix");
+
+  public static final Setting<String> BIND =
+      cluster("bind", ADDRESS, "address for gossip, over UDP and TCP")
+          .details(
+              "If the address is an interface, a block or all addresses, the member follows the"
+                  + " address changes of its host. Any address other than loopback requires"
+                  + " --key-file or --allow-unencrypted.")
+          .byDefault(
+              "all addresses with a key, otherwise 127.0.0.1; port 7946, or a free port if that is"
+                  + " in use");
+
+  public static final Setting<String> ADVERTISE =
+      cluster("advertise", ADDRESS, "address that peers and callers connect to")
+          .details(
+              "If --bind names all addresses, the default is the private address of this host. The"
+                  + " member logs a peer whose packets come from another address than the"
+                  + " advertised one, and warns if peers cannot reach its own.")
+          .byDefault("the address of --bind")
+          // Port 0 stands for the bound port.
+          .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
+
+  public static final Setting<List<String>> JOIN =
+      cluster(
+              "join",
+              list("SEED", SeedSyntax.SEPARATOR, seed -> seed),
+              "where to find members: HOST[:PORT], srv:NAME, mdns or exec:COMMAND")
+          .details(
+              "The member resolves each seed again every 15 seconds, and less often in a large"
+                  + " cluster. It connects to every address that does not belong to an alive"
+                  + " member.");
+
+  public static final Setting<String> CLUSTER =
+      cluster("cluster", NAME, "label that keeps clusters on one network apart")
+          .details(
+              "The member ignores peers that have another label or none. This is the label of"
+                  + " memberlist; the agents of Serf and Consul have none.")
+          .sets((to, label) -> to.gossip.label(label));
+
+  public static final Setting<GossipTuning.Profile> PROFILE =
+      cluster(
+              "profile",
+              choice(GossipTuning.Profile.values()),
+              "timing of gossip and failure detection")
+          .details("All members of a cluster must use the same profile.")
+          .byDefault("lan");
+
+  public static final Setting<Map<String, String>> TAG =
+      cluster(
+              "tag",
+              pairs("KEY=VALUE", "", value -> value),
+              "tag of this member, which all members can read")
+          .details("All tags together may have 512 bytes.")
+          .sets((to, tags) -> tags.forEach(to.gossip::tag));
+
+  public static final Setting<String> DC =
+      cluster("dc", NAME, "name of this member's datacenter")
+          .details("It must be one DNS label.")
+          .byDefault(DEFAULT_DATACENTER)
+          .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
+
+  public static final Setting<Path> DATA_DIR =
+      cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
+          .details(
+              "The member stores its registrations with their checks, the known peers and"
+                  + " datacenters, and the gossip keys there. Without a directory, nothing survives"
+                  + " a restart. Only one member at a time can use a directory.")
+          .sets((to, directory) -> to.gossip.dataDirectory(directory));
+
+  public static final Setting<Duration> RECONNECT_TIMEOUT =
+      cluster(
+              "reconnect-timeout",
+              TIME,
+              "how long the member remembers peers that have failed or left")
+          .details(
+              "For a failed member of Consul's LAN pool, the default is three days. A member that"
+                  + " is cut off for longer forgets its peers, and then answers that their services"
+                  + " do not exist.")
+          .byDefault("24h");
+
+  // ---- Security ----
+
+  public static final Setting<Path> KEY_FILE =
+      security(
+              "key-file",
+              FILE,
+              "key that encrypts gossip, from 'paceline keygen'; required unless --bind is"
+                  + " loopback")
+          .details(
+              "The file is a keyring in Serf's format: a JSON array of Base64 keys of 16, 24 or 32"
+                  + " bytes, with the primary key first. A file with one bare key also works. It"
+                  + " must have mode 0600. With --data-dir, a key rotation survives restarts until"
+                  + " the keys in this file change.")
+          .sets((to, file) -> to.gossip.keys(KeyFile.read(file)));
+
+  /** One of the {@link #secrets}. */
+  public static final Setting<String> KEY =
+      new Setting<>(
+              "Security",
+              "key",
+              text("KEY"),
+              "content of a key file, as an alternative to --key-file")
+          .sets((to, text) -> to.gossip.keyring(text));
+
+  public static final Setting<Encryption> ENCRYPTION =
+      security(
+              "encryption",
+              choice(Encryption.values()),
+              "how far a member with a key encrypts its gossip")
+          .details(
+              "With 'accept', it reads encrypted gossip but does not send it. With 'send', it sends"
+                  + " encrypted gossip but still reads unencrypted gossip. Use these two only while"
+                  + " you encrypt a running cluster.")
+          .byDefault("require")
+          .sets((to, encryption) -> to.gossip.encryption(encryption));
+
+  public static final Setting<Boolean> ALLOW_UNENCRYPTED =
+      security(
+              "allow-unencrypted",
+              SWITCH,
+              "allow unencrypted gossip on addresses other than loopback")
+          .details(
+              "Gossip counts as unencrypted without a key, and while --encryption is not"
+                  + " 'require'.")
+          .sets((to, on) -> to.gossip.allowUnencrypted(on));
+
+  public static final Setting<List<String>> ALLOW =
+      security(
+              "allow",
+              list("CIDR", ",", block -> Cidr.parse(block).toString()),
+              "accept gossip and members only from these IPv4 or IPv6 blocks")
+          .byDefault("all addresses")
+          .sets((to, blocks) -> to.gossip.allow(blocks));
+
+  // ---- DNS ----
+
+  public static final Setting<String> DNS =
+      add("DNS", "dns", ADDRESS, "address for DNS, over UDP and TCP")
+          .details("The default port is 8600.")
+          .byDefault("off")
+          .sets((to, address) -> to.dns.bind(LocalAddress.parse(address, DNS_PORT)));
+
+  public static final Setting<String> DNS_TLS =
+      dns("dns-tls", ADDRESS, "address for DNS over TLS")
+          .details(
+              "The default port is 853. It requires --dns-tls-cert-file and --dns-tls-key-file.")
+          .byDefault("off");
+
+  public static final Setting<Path> DNS_TLS_CERT_FILE =
+      dns("dns-tls-cert-file", FILE, "certificate chain for DNS over TLS, in PEM format")
+          .details("The member reloads the file when it changes.");
+
+  public static final Setting<Path> DNS_TLS_KEY_FILE =
+      dns("dns-tls-key-file", FILE, "private key of --dns-tls-cert-file, in PEM format")
+          .details("The file must have mode 0600.");
+
+  public static final Setting<List<String>> DNS_DOMAIN =
+      dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
+          .details("Further domains get the same answers as the first, like Consul's 'alt_domain'.")
+          .byDefault("consul")
+          .sets(Draft::domains);
+
+  public static final Setting<Boolean> DNS_ONLY_PASSING =
+      dns("dns-only-passing", SWITCH, "omit instances that have a warning from DNS responses")
+          .details("Critical instances are always omitted.")
+          .sets((to, on) -> to.responses.onlyPassing(on));
+
+  public static final Setting<Duration> DNS_NODE_TTL =
+      dns("dns-node-ttl", TIME, "how long clients may cache the records of a node")
+          .byDefault("0s")
+          .sets((to, ttl) -> to.ttls.node(ttl));
+
+  public static final Setting<Map<String, Duration>> DNS_SERVICE_TTL =
+      dns(
+              "dns-service-ttl",
+              pairs("NAME=TIME", ",", ValueType::time),
+              "how long clients may cache the records of a service")
+          .details("NAME is a service, a prefix such as 'web*', or '*' for all services.")
+          .byDefault("0s for all services")
+          .sets((to, ttls) -> to.ttls.services(ttls));
+
+  public static final Setting<Duration> DNS_NEGATIVE_TTL =
+      dns("dns-negative-ttl", TIME, "how long clients may cache NXDOMAIN and empty responses")
+          .byDefault("0s")
+          .sets((to, ttl) -> to.ttls.negative(ttl));
+
+  public static final Setting<Boolean> DNS_ALLOW_STALE =
+      dns("dns-allow-stale", BOOLEAN, "whether DNS answers from a stale catalog")
+          .details(
+              "A catalog is stale while the member is cut off from its peers, from Consul or from a"
+                  + " linked datacenter. With 'false', the response is then SERVFAIL. The default"
+                  + " is 'false' if --catalog-source is 'consul' and --consul-consistency is not"
+                  + " 'stale'.")
+          .byDefault("true")
+          .sets((to, allowed) -> to.dns.allowStale(allowed));
+
+  public static final Setting<Duration> DNS_MAX_STALE =
+      dns("dns-max-stale", TIME, "how long DNS answers from a stale catalog")
+          .byDefault("10 years")
+          .sets((to, time) -> to.dns.maxStale(time));
+
+  public static final Setting<List<String>> DNS_RECURSOR =
+      dns("dns-recursor", list("HOST[:PORT]"), "DNS servers that get the queries for other domains")
+          .details("Without a recursor, the member refuses such queries.")
+          .sets(Draft::recursors);
+
+  public static final Setting<List<Path>> DNS_UPDATE_KEY_FILE =
+      dns(
+              "dns-update-key-file",
+              list("FILE", ",", Path::of),
+              "file of TSIG keys whose holders may register services by DNS UPDATE")
+          .details("'tsig-keygen' writes such a file. It must have mode 0600.");
+
+  public static final Setting<Duration> DNS_UPDATE_LEASE =
+      dns(
+              "dns-update-lease",
+              TIME,
+              "how long a registration by DNS UPDATE lasts if it requests no lease")
+          .details("With '0', it does not expire.")
+          .byDefault("2h")
+          .needs(DNS_UPDATE_KEY_FILE)
+          .sets(Draft::updateLease);
+
+  public static final Setting<Integer> DNS_RECORD_LIMIT =
+      dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")
+          .details("'0' means no limit. The default is the largest number that BIND accepts.")
+          .byDefault("100")
+          .sets((to, count) -> to.responses.recordLimit(limit(count)));
+
+  public static final Setting<Boolean> DNS_TXT_TAGS_AND_META =
+      dns(
+              "dns-txt-tags-and-meta",
+              SWITCH,
+              "add the tags and metadata of a service to its TXT records")
+          .details("Every DNS client can then read them, without a token.")
+          .sets((to, on) -> to.responses.txtTagsAndMeta(on));
+
+  public static final Setting<Boolean> DNS_NEAR =
+      dns("dns-near", SWITCH, "answer with the instances that are nearest to the client")
+          .details(
+              "These are the instances whose round-trip time is within 5 ms of the shortest. The"
+                  + " others are added while less than 70 percent of the near instances' weight is"
+                  + " healthy. The server recognizes a member by the source address or the client"
+                  + " subnet (ECS) of its query. Other clients get all instances.")
+          .sets((to, on) -> to.dns.selection(NEAREST));
+
+  public static final Setting<Integer> DNS_RATE_LIMIT =
+      dns(
+              "dns-rate-limit",
+              COUNT,
+              "maximum number of UDP responses per second to one public network")
+          .details(
+              "The server truncates further responses, so that real clients retry over TCP. '0'"
+                  + " means no limit.")
+          .byDefault("1000")
+          .sets((to, count) -> to.clientLimits.responsesPerSecond(limit(count)));
+
+  // ---- Multicast DNS ----
+
+  public static final Setting<List<String>> MDNS =
+      add(
+              "Multicast DNS",
+              "mdns",
+              list("ADDRESS"),
+              "turn on multicast DNS for the local network that has this address of the host")
+          .details(
+              "Give one address for each network. The member announces the host as"
+                  + " 'paceline-NODE.local'.")
+          .byDefault("off");
+
+  public static final Setting<List<String>> MDNS_PUBLISH =
+      mdns("mdns-publish", list("SERVICE"), "services of this member to publish by multicast DNS");
+
+  public static final Setting<List<String>> MDNS_BROWSE =
+      mdns(
+              "mdns-browse",
+              list("_TYPE._tcp"),
+              "service types to import from multicast DNS into the catalog")
+          .details("The member browses the first network of --mdns.");
+
+  // ---- Consul ----
+
+  public static final Setting<List<String>> CONSUL =
+      add("Consul", "consul", list("HOST[:PORT]"), "HTTP addresses of Consul's servers")
+          .details(
+              "The member calls the servers directly, so the host needs no Consul agent. It uses"
+                  + " TLS if the address begins with 'https://', or if a TLS setting for Consul is"
+                  + " given. --dc must be the datacenter of these servers.");
+
+  public static final Setting<Path> CONSUL_TOKEN_FILE =
+      consul("consul-token-file", FILE, "file with the member's ACL token for Consul")
+          .details("The member reloads the file when it changes.")
+          .byDefault("$CONSUL_HTTP_TOKEN_FILE, then $CONSUL_HTTP_TOKEN");
+
+  /** One of the {@link #secrets}. */
+  public static final Setting<ConsulToken> CONSUL_TOKEN =
+      new Setting<>(
+              "Consul",
+              "consul-token",
+              single("TOKEN", ConsulToken::of),
+              "the member's ACL token for Consul, as an alternative to --consul-token-file")
+          .needs(CONSUL);
+
+  public static final Setting<Path> CONSUL_CA_FILE =
+      consul(
+              "consul-ca-file",
+              FILE,
+              "CA certificates that the servers are verified with, in PEM format")
+          .details("The member always verifies the host name.")
+          .byDefault("the trust store of the JVM");
+
+  public static final Setting<Path> CONSUL_CERT_FILE =
+      consul(
+              "consul-cert-file",
+              FILE,
+              "client certificate for servers that require one, in PEM format")
+          .details("'consul tls cert create -client' writes such a file.");
+
+  public static final Setting<Path> CONSUL_KEY_FILE =
+      consul("consul-key-file", FILE, "private key of --consul-cert-file, in PEM format");
+
+  public static final Setting<String> CONSUL_TLS_SERVER_NAME =
+      consul("consul-tls-server-name", NAME, "name that the servers' certificates must have")
+          .details(
+              "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server',"
+                  + " which do not contain the servers' addresses.")
+          .byDefault("the host of each address");
+
+  public static final Setting<ServiceSource> CATALOG_SOURCE =
+      consul(
+              "catalog-source",
+              choice(ServiceSource.values()),
+              "which catalog the member answers from, in DNS, HTTP and Java")
+          .byDefault("both");
+
+  public static final Setting<List<String>> CONSUL_MERGE =
+      consul(
+              "consul-merge",
+              list("SERVICE"),
+              "services that have instances in both gossip and Consul")
+          .details(
+              "Give a name, a prefix such as 'web*', or '*' for all. The member answers for any"
+                  + " other service that Consul knows from Consul alone, so that a gossip member"
+                  + " cannot bypass Consul's ACLs.");
+
+  public static final Setting<ReadConsistency> CONSUL_CONSISTENCY =
+      consul(
+              "consul-consistency",
+              choice(ReadConsistency.values()),
+              "consistency mode in which the member reads Consul's catalog")
+          .details(
+              "'stale' is Consul's 'allow_stale'. It also works while the servers have no leader.")
+          .byDefault("stale")
+          .sets((to, mode) -> to.reads.consistency(mode));
+
+  public static final Setting<Duration> CONSUL_MAX_STALE =
+      consul("consul-max-stale", TIME, "how far a server may lag behind its leader")
+          .details(
+              "If it lags more, the member switches to another server, and meanwhile answers from"
+                  + " its cache.")
+          .byDefault("30s")
+          .sets((to, time) -> to.reads.maxStale(time));
+
+  public static final Setting<Boolean> CONSUL_REGISTER =
+      consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")
+          .details("The member then also marks the services of dead peers as critical in Consul.")
+          .byDefault("true");
+
+  public static final Setting<Boolean> CONSUL_LAN =
+      add(
+              "Consul",
+              "consul-lan",
+              SWITCH,
+              "join the LAN gossip pool of Consul's servers, as a Consul client does")
+          .details(
+              "'consul members' then lists the member, and Consul's catalog has a node of its name"
+                  + " with the check 'serfHealth'. Put the servers' 'encrypt' key into --key-file,"
+                  + " and give their datacenter as --dc. A seed without a port means port 8301.");
+
+  // ---- Other datacenters ----
+
+  public static final Setting<List<String>> WAN_JOIN =
+      wan("wan-join", list("HOST[:PORT]"), "WAN addresses of members in other datacenters")
+          .details("The default port is 8302. The addresses apply to the whole local datacenter.")
+          .sets((to, addresses) -> to.wan.join(addresses));
+
+  public static final Setting<List<String>> WAN_UNLINK =
+      wan("wan-unlink", list("DATACENTER"), "datacenters to unlink")
+          .details("This datacenter rejects their links and forgets their services.")
+          .sets((to, names) -> to.wan.unlink(names));
+
+  public static final Setting<List<String>> WAN_EXPORT =
+      wan("wan-export", list("SERVICE"), "services that other datacenters may import")
+          .details(
+              "Give a name such as 'web', a prefix such as 'web*', '*' for all, or 'tag:public' for"
+                  + " the instances with that tag. 'web@berlin' exports a service to one datacenter"
+                  + " only.")
+          .sets((to, patterns) -> to.wan.exports(patterns));
+
+  public static final Setting<List<String>> WAN_IMPORT =
+      wan(
+              "wan-import",
+              list("SERVICE"),
+              "services to import at the start, before a client asks for them")
+          .details("'*' means all. The member imports any other service at its first query.")
+          .sets((to, names) -> to.wan.imports(names));
+
+  public static final Setting<String> WAN_BIND =
+      wan("wan-bind", ADDRESS, "address for links between datacenters, over TCP")
+          .byDefault("the address of --bind, port 8302")
+          .sets((to, address) -> to.wan.bind(LocalAddress.parse(address, WanConfig.DEFAULT_PORT)));
+
+  public static final Setting<String> WAN_ADVERTISE =
+      wan("wan-advertise", text("HOST[:PORT]"), "WAN address that other datacenters connect to")
+          .details("Set it if the member is behind NAT.")
+          .byDefault("the address of --wan-bind")
+          .sets((to, address) -> to.wan.advertise(address));
+
+  public static final Setting<Path> WAN_CA_FILE =
+      wan("wan-ca-file", FILE, "CA certificate of all gateways, from 'paceline tls'")
+          .details(
+              "Gateways authenticate each other by mutual TLS. The three PEM files are required"
+                  + " unless the WAN address is loopback. The member reloads them when they"
+                  + " change.")
+          .sets((to, file) -> to.wan.caFile(file));
+
+  public static final Setting<Path> WAN_CERT_FILE =
+      wan("wan-cert-file", FILE, "certificate of this member as a gateway")
+          .sets((to, file) -> to.wan.certificateFile(file));
+
+  public static final Setting<Path> WAN_KEY_FILE =
+      wan("wan-key-file", FILE, "private key of --wan-cert-file")
+          .details("The file must have mode 0600.")
+          .sets((to, file) -> to.wan.keyFile(file));
+
+  public static final Setting<Boolean> WAN_VERIFY_NAMES =
+      wan(
+              "wan-verify-names",
+              SWITCH,
+              "accept a gateway only if its certificate has the DNS name"
+                  + " 'gateway.DATACENTER.paceline'")
+          .needs(WAN_CA_FILE)
+          .sets((to, on) -> to.wan.verifyNames(on));
+
+  public static final Setting<Boolean> WAN_JOIN_ONLY =
+      wan(
+              "wan-join-only",
+              SWITCH,
+              "connect only to the addresses of --wan-join, and not to other gateways")
+          .details("Use it if all links go through one central datacenter, or through proxies.")
+          .sets((to, on) -> to.wan.joinOnly(on));
+
+  public static final Setting<Duration> WAN_STALE_TIME =
+      wan(
+              "wan-stale-time",
+              TIME,
+              "how long the member keeps the instances of an unreachable datacenter")
+          .byDefault("the setting of the gateway, or 15m")
+          .sets((to, time) -> to.wan.staleTime(time));
+
+  public static final Setting<List<String>> WAN_FAILOVER =
+      wan("wan-failover", list("DATACENTER"), "the only datacenters to fail over to, in this order")
+          .byDefault("the setting of the gateway, or all datacenters, the nearest first")
+          .sets((to, names) -> to.wan.failoverOrder(names));
+
+  private Settings() {}
+
+  /** Returns the settings that every front has, in the order of the help. */
+  public static List<Setting<?>> all() {
+    return List.copyOf(ALL);
+  }
+
+  /**
+   * Returns the settings whose values are secrets. Only Java and Spring have them. The agent takes
+   * secrets from files, because every user of the host can read a command line.
+   */
+  public static List<Setting<?>> secrets() {
+    return List.of(KEY, CONSUL_TOKEN);
+  }
+
+  private static <T> Setting<T> add(
+      String section, String name, ValueType<T> type, String summary) {
+    Setting<T> setting = new Setting<>(section, name, type, summary);
+    ALL.add(setting);
+    return setting;
+  }
+
+  private static <T> Setting<T> cluster(String name, ValueType<T> type, String summary) {
+    return add("Cluster", name, type, summary);
+  }
+
+  private static <T> Setting<T> security(String name, ValueType<T> type, String summary) {
+    return add("Security", name, type, summary);
+  }
+
+  private static <T> Setting<T> dns(String name, ValueType<T> type, String summary) {
+    return add(DNS.section(), name, type, summary).needs(DNS);
+  }
+
+  private static <T> Setting<T> mdns(String name, ValueType<T> type, String summary) {
+    return add(MDNS.section(), name, type, summary).needs(MDNS);
+  }
+
+  private static <T> Setting<T> consul(String name, ValueType<T> type, String summary) {
+    return add(CONSUL.section(), name, type, summary).needs(CONSUL);
+  }
+
+  private static <T> Setting<T> wan(String name, ValueType<T> type, String summary) {
+    return add("Other datacenters", name, type, summary);
+  }
+
+  private static String requireLabel(String datacenter) {
+    Arguments.require(
+        datacenter.matches("[A-Za-z0-9_-]{1,63}"),
+        "datacenter",
+        '"' + datacenter + '"',
+        "be 1 to 63 letters, digits, '-' or '_'");
+    return datacenter;
+  }
+
+  /** Zero means no limit, as in Consul. */
+  private static int limit(int count) {
+    return count == 0 ? Integer.MAX_VALUE : count;
+  }
+}

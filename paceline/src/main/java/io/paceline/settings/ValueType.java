@@ -1,0 +1,158 @@
+package io.paceline.settings;
+
+import io.paceline.consul.json.GoDuration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * How the value of a setting is written as text.
+ *
+ * @param label the form of one text in the help, such as {@code HOST[:PORT]}
+ * @param separator a regular expression that splits one text into several, or empty for none
+ * @param parser throws an {@link IllegalArgumentException} whose message continues the name of the
+ *     setting, as in "must be true or false"
+ */
+public record ValueType<T>(
+    Shape shape, String label, String separator, Function<List<String>, T> parser) {
+
+  /** How many texts a value has. */
+  public enum Shape {
+    /** One text, "true" or "false". Its flag takes no value, and false is the same as absent. */
+    SWITCH,
+    /** One text. */
+    SINGLE,
+    /** Any number of texts. */
+    LIST,
+    /** Any number of texts of the form {@code KEY=VALUE}. */
+    PAIRS
+  }
+
+  public static final ValueType<Boolean> SWITCH =
+      new ValueType<>(Shape.SWITCH, "", "", texts -> bool(texts.get(0)));
+  public static final ValueType<Boolean> BOOLEAN = single("true|false", ValueType::bool);
+  public static final ValueType<Path> FILE = single("FILE", Path::of);
+  public static final ValueType<Path> DIRECTORY = single("DIR", Path::of);
+  public static final ValueType<String> NAME = text("NAME");
+
+  /** An address of this host. It is resolved at the start, and may name an interface or a block. */
+  public static final ValueType<String> ADDRESS = text("ADDRESS[:PORT]");
+
+  /** A duration as Go writes it: {@code 500ms}, {@code 30s}, {@code 1h30m}. */
+  public static final ValueType<Duration> TIME = single("TIME", ValueType::time);
+
+  static final ValueType<Integer> COUNT = single("COUNT", ValueType::count);
+
+  public static ValueType<String> text(String label) {
+    return single(label, text -> text);
+  }
+
+  public static <T> ValueType<T> single(String label, Function<String, T> parser) {
+    return new ValueType<>(Shape.SINGLE, label, "", texts -> parser.apply(texts.get(0)));
+  }
+
+  /** One of these constants, by its name in lower case. */
+  public static <E extends Enum<E>> ValueType<E> choice(E[] constants) {
+    List<String> names =
+        Arrays.stream(constants).map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+    return single(
+        String.join("|", names),
+        text -> {
+          int index = names.indexOf(text.toLowerCase(Locale.ROOT));
+          if (index < 0) {
+            throw mustBe(enumerate(names, "or"), text);
+          }
+          return constants[index];
+        });
+  }
+
+  /** A list whose elements may be separated by commas. */
+  public static ValueType<List<String>> list(String label) {
+    return list(label, ",", text -> text);
+  }
+
+  public static <E> ValueType<List<E>> list(
+      String label, String separator, Function<String, E> parser) {
+    return new ValueType<>(
+        Shape.LIST, label, separator, texts -> texts.stream().map(parser).toList());
+  }
+
+  /** A map in the order of its texts. A key must not be repeated. */
+  public static <V> ValueType<Map<String, V>> pairs(
+      String label, String separator, Function<String, V> parser) {
+    return new ValueType<>(Shape.PAIRS, label, separator, texts -> map(texts, parser));
+  }
+
+  /** Whether a value may have several texts. */
+  public boolean isRepeatable() {
+    return shape == Shape.LIST || shape == Shape.PAIRS;
+  }
+
+  /** Returns the value of these texts. An empty element of a list is kept, and rejected later. */
+  T parse(List<String> texts) {
+    return parser.apply(
+        separator.isEmpty()
+            ? texts
+            : texts.stream()
+                .flatMap(text -> Arrays.stream(text.split(separator, -1)))
+                .map(String::strip)
+                .toList());
+  }
+
+  /** Splits {@code KEY=VALUE}. The value may contain {@code =}. */
+  public static Map.Entry<String, String> pair(String text) {
+    int equals = text.indexOf('=');
+    if (equals < 1) {
+      throw mustBe("KEY=VALUE", text);
+    }
+    return Map.entry(text.substring(0, equals), text.substring(equals + 1));
+  }
+
+  private static <V> Map<String, V> map(List<String> texts, Function<String, V> parser) {
+    Map<String, V> map = new LinkedHashMap<>();
+    for (String text : texts) {
+      Map.Entry<String, String> pair = pair(text);
+      if (map.put(pair.getKey(), parser.apply(pair.getValue())) != null) {
+        throw new IllegalArgumentException(pair.getKey() + " is given twice");
+      }
+    }
+    return map;
+  }
+
+  private static boolean bool(String text) {
+    if (!text.equals("true") && !text.equals("false")) {
+      throw mustBe("true or false", text);
+    }
+    return text.equals("true");
+  }
+
+  static Duration time(String text) {
+    if (text.startsWith("-")) {
+      throw new IllegalArgumentException("(" + text + ") must be >= 0s");
+    }
+    return GoDuration.parse(text).orElseThrow(() -> mustBe("a time like 30s or 5m", text));
+  }
+
+  private static int count(String text) {
+    if (!text.matches("\\d{1,6}")) {
+      throw mustBe("a number from 0 to 999999", text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** Returns the error of a parser that expected another form. */
+  public static IllegalArgumentException mustBe(String form, String text) {
+    return new IllegalArgumentException("must be " + form + ", not \"" + text + "\"");
+  }
+
+  /** Joins two or more words as in "a, b and c". */
+  static String enumerate(List<String> words, String conjunction) {
+    int last = words.size() - 1;
+    return String.join(", ", words.subList(0, last)) + " " + conjunction + " " + words.get(last);
+  }
+}

@@ -1,0 +1,69 @@
+package io.paceline.settings;
+
+import io.paceline.consul.config.ConsulToken;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads settings from environment variables. An empty variable counts as absent. */
+public final class Variables {
+  /** Those of the launcher and the command line, and Kubernetes' links to a Service "paceline". */
+  private static final Pattern OF_OTHER_PROGRAMS =
+      Pattern.compile(
+          "PACELINE_(JAR|JAVA|HTTP_(ADDR|CA_FILE|TOKEN_FILE)"
+              + "|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT|PORT_\\d+_\\w+))");
+
+  private Variables() {}
+
+  /**
+   * Reads the variables of a Java program.
+   *
+   * @throws IllegalArgumentException naming a variable that is invalid or is no setting
+   */
+  public static void read(Map<String, String> environment, SettingValues values) {
+    SortedMap<String, String> unread = new TreeMap<>(environment);
+    unread.values().removeIf(String::isEmpty);
+    unread.keySet().removeIf(name -> !name.startsWith("PACELINE_"));
+    unread.keySet().removeIf(OF_OTHER_PROGRAMS.asMatchPredicate());
+    for (Setting<?> setting : Settings.all()) {
+      String text = unread.remove(setting.variable());
+      if (text != null) {
+        values.parse(setting, List.of(text), setting.variable());
+      }
+    }
+    if (!unread.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the library has no setting for "
+              + String.join(", ", unread.keySet())
+              + "; it may be mistyped, or an option that only the agent has");
+    }
+    readConsulToken(environment::get, values);
+  }
+
+  /** Takes the token from Consul's own variables, if there are servers and no token is given. */
+  public static void readConsulToken(
+      Function<String, @Nullable String> environment, SettingValues values) {
+    if (!values.has(Settings.CONSUL)
+        || values.has(Settings.CONSUL_TOKEN)
+        || values.has(Settings.CONSUL_TOKEN_FILE)) {
+      return;
+    }
+    Optional<String> file = nonEmpty(environment.apply("CONSUL_HTTP_TOKEN_FILE"));
+    if (file.isPresent()) {
+      values.set(Settings.CONSUL_TOKEN_FILE, Path.of(file.get()));
+    } else {
+      nonEmpty(environment.apply("CONSUL_HTTP_TOKEN"))
+          .ifPresent(token -> values.set(Settings.CONSUL_TOKEN, ConsulToken.of(token)));
+    }
+  }
+
+  private static Optional<String> nonEmpty(@Nullable String value) {
+    return Optional.ofNullable(value).filter(text -> !text.isEmpty());
+  }
+}

@@ -1,0 +1,125 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The builder is a front of the table of settings. */
+class BuilderSettingsTest {
+  private static final List<Setting<?>> SETTINGS =
+      Stream.concat(Settings.all().stream(), Settings.secrets().stream()).toList();
+
+  private static final Map<Class<?>, Object> ARGUMENTS =
+      Map.of(
+          String.class,
+          "x",
+          boolean.class,
+          true,
+          int.class,
+          1,
+          Path.class,
+          Path.of("x"),
+          Duration.class,
+          Duration.ofSeconds(1),
+          ConsulToken.class,
+          ConsulToken.of("x"));
+
+  private final SettingValues values = new SettingValues(Setting::method);
+
+  @Test
+  void each_setting_has_a_method_of_its_name_that_sets_only_it() throws Exception {
+    for (Setting<?> setting : SETTINGS) {
+      List<Method> methods =
+          Stream.of(Paceline.Builder.class.getMethods())
+              .filter(method -> method.getName().equals(setting.method()))
+              .filter(method -> method.getParameterTypes()[0] != UnaryOperator.class)
+              .toList();
+      assertThat(methods).as("Paceline.Builder.%s", setting.method()).isNotEmpty();
+      for (Method method : methods) {
+        SettingValues given = new SettingValues(Setting::method);
+        method.invoke(
+            Paceline.builder(given),
+            Stream.of(method.getParameterTypes()).map(BuilderSettingsTest::argument).toArray());
+        assertThat(SETTINGS).filteredOn(given::has).containsExactly(setting);
+      }
+    }
+  }
+
+  private static Object argument(Class<?> type) {
+    if (type.isArray()) {
+      Object array = Array.newInstance(type.getComponentType(), 1);
+      Array.set(array, 0, argument(type.getComponentType()));
+      return array;
+    }
+    return type.isEnum() ? type.getEnumConstants()[0] : Objects.requireNonNull(ARGUMENTS.get(type));
+  }
+
+  @Test
+  void the_names_of_a_setting_differ_only_in_their_spelling() {
+    Setting<?> setting = Settings.WAN_JOIN_ONLY;
+    assertThat(List.of(setting.flag(), setting.variable(), setting.property(), setting.method()))
+        .containsExactly(
+            "--wan-join-only", "PACELINE_WAN_JOIN_ONLY", "paceline.wan.join-only", "wanJoinOnly");
+  }
+
+  @Test
+  void variables_replace_earlier_calls_unless_they_are_empty() {
+    Paceline.builder(values)
+        .node("own")
+        .dc("east")
+        .dnsNear(true)
+        .environment(
+            Map.of(
+                "PACELINE_NODE", "",
+                "PACELINE_DC", "west",
+                "PACELINE_DNS_NEAR", "false",
+                "PACELINE_JOIN", "a,exec:list --ids 1,2",
+                "PACELINE_WAN_STALE_TIME", "1h30m"));
+
+    assertThat(values.get(Settings.NODE)).contains("own");
+    assertThat(values.get(Settings.DC)).contains("west");
+    assertThat(values.has(Settings.DNS_NEAR)).isFalse();
+    assertThat(values.list(Settings.JOIN)).containsExactly("a", "exec:list --ids 1,2");
+    assertThat(values.get(Settings.WAN_STALE_TIME)).contains(Duration.ofMinutes(90));
+  }
+
+  @Test
+  void consuls_own_variable_gives_the_token_only_if_there_are_servers() {
+    Map<String, String> token = Map.of("CONSUL_HTTP_TOKEN", "secret");
+    Paceline.Builder builder = Paceline.builder(values).environment(token);
+    assertThat(values.has(Settings.CONSUL_TOKEN)).isFalse();
+
+    builder.consul("c").environment(token);
+    assertThat(values.get(Settings.CONSUL_TOKEN).map(ConsulToken::secret)).contains("secret");
+  }
+
+  @Test
+  void an_error_names_the_setting_as_the_program_wrote_it() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Paceline.builder().environment(Map.of("PACELINE_PROFILE", "fast")))
+        .withMessage("PACELINE_PROFILE must be lan, wan or local, not \"fast\"");
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().consulMerge("web")::validate)
+        .withMessage("consulMerge needs consul");
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().wanJoin("far:x")::validate)
+        .withMessageStartingWith("wanJoin: ");
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().key("x").keyFile(Path.of("x"))::validate)
+        .withMessage("key and keyFile must not both be given");
+  }
+}

@@ -1,0 +1,236 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.settings.ValueType.ADDRESS;
+import static io.paceline.settings.ValueType.BOOLEAN;
+import static io.paceline.settings.ValueType.DIRECTORY;
+import static io.paceline.settings.ValueType.FILE;
+import static io.paceline.settings.ValueType.NAME;
+import static io.paceline.settings.ValueType.SWITCH;
+import static io.paceline.settings.ValueType.TIME;
+import static io.paceline.settings.ValueType.choice;
+import static io.paceline.settings.ValueType.list;
+import static io.paceline.settings.ValueType.single;
+import static io.paceline.settings.ValueType.text;
+
+import ch.qos.logback.classic.Level;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.host.Cidr;
+import io.paceline.settings.Setting;
+import io.paceline.settings.Settings;
+import io.paceline.settings.ValueType;
+import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.LogFormat;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** The settings that only the agent has, and its own defaults for those of {@link Settings}. */
+public final class AgentSettings {
+  public static final int HTTP_PORT = 8500;
+  public static final String HTTP_ADDRESS = "127.0.0.1:" + HTTP_PORT;
+
+  /** The sections of the help, in their order. */
+  public static final List<String> SECTIONS =
+      List.of(
+          "Cluster",
+          "DNS",
+          "Multicast DNS",
+          "HTTP",
+          "Consul",
+          "Other datacenters",
+          "Kubernetes",
+          "Security",
+          "Files and logging");
+
+  private static final List<Setting<?>> ALL = new ArrayList<>(Settings.all());
+
+  static final Setting<Boolean> SKIP_LEAVE_ON_INTERRUPT =
+      add(
+              "Cluster",
+              "skip-leave-on-interrupt",
+              BOOLEAN,
+              "on SIGINT or SIGTERM, stop without leaving the cluster")
+          .details(
+              "The agent does not leave Consul either. If it restarts quickly, its services stay in"
+                  + " the catalog.");
+
+  static final Setting<Boolean> LEAVE_ON_TERMINATE =
+      add(
+              "Cluster",
+              "leave-on-terminate",
+              BOOLEAN,
+              "whether SIGTERM makes the agent leave the cluster")
+          .details("For SIGTERM, this overrides --skip-leave-on-interrupt.")
+          .byDefault("the same as SIGINT");
+
+  static final Setting<Duration> RESTART_GRACE =
+      add(
+              "Cluster",
+              "restart-grace",
+              TIME,
+              "how long peers wait for an agent that stops without leaving")
+          .details(
+              "The agent announces this time when it stops, and its peers declare it dead that much"
+                  + " later. It must be '0s', or from '1s' to '1m'.");
+
+  public static final Setting<String> HTTP =
+      add("HTTP", "http", ADDRESS, "address for the HTTP API and the web page")
+          .details(
+              "Any address other than loopback requires --http-tokens or --http-anonymous. On"
+                  + " loopback, every client has all rights by default: it can register services"
+                  + " and stop the agent.");
+
+  static final Setting<Path> HTTP_CERT_FILE =
+      add("HTTP", "http-cert-file", FILE, "certificate chain for HTTPS, in PEM format")
+          .details(
+              "The address of --http then speaks TLS 1.2 and 1.3 only. The agent reloads the file"
+                  + " when it changes.");
+
+  static final Setting<Path> HTTP_KEY_FILE =
+      add("HTTP", "http-key-file", FILE, "private key of --http-cert-file, in PEM format")
+          .details("The file must have mode 0600.");
+
+  public static final Setting<Boolean> DIAGNOSTICS =
+      add(
+              "HTTP",
+              "diagnostics",
+              SWITCH,
+              "serve thread dumps, heap histograms and flight recordings below '/debug/'")
+          .details("This is for images that lack the tools of the JDK.");
+
+  static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
+      add(
+              "Consul",
+              "consul-default-token-file",
+              FILE,
+              "file with the ACL token for HTTP requests that carry none")
+          .details("Consul calls this setting 'acl.tokens.default'.")
+          .byDefault("Consul's anonymous token")
+          .needs(Settings.CONSUL);
+
+  static final Setting<String> KUBERNETES_NODE =
+      add(
+          "Kubernetes",
+          "kubernetes-node",
+          NAME,
+          "register the annotated pods that run on this Kubernetes node");
+
+  static final Setting<List<String>> KUBERNETES_ALLOW =
+      add(
+              "Kubernetes",
+              "kubernetes-allow",
+              list("NAMESPACE:SERVICE"),
+              "service names that the pods of a namespace may register")
+          .details("Both the namespace and the service may end in '*'.")
+          .byDefault("*:*")
+          .needs(KUBERNETES_NODE);
+
+  static final Setting<Path> KUBERNETES_ACCOUNT =
+      add(
+              "Kubernetes",
+              "kubernetes-account",
+              DIRECTORY,
+              "directory with the files 'token' and 'ca.crt' for the API server")
+          .byDefault("the service account of the pod")
+          .needs(KUBERNETES_NODE);
+
+  static final Setting<Path> HTTP_TOKENS =
+      add(
+              "Security",
+              "http-tokens",
+              FILE,
+              "tokens of HTTP clients, from 'paceline tokengen'; required unless --http is"
+                  + " loopback")
+          .details(
+              "Each line of the file has the name, the hash and the rights of one token. The agent"
+                  + " reloads the file when it changes. To serve other hosts without tokens, give"
+                  + " --http-anonymous instead.");
+
+  static final Setting<String> HTTP_ANONYMOUS =
+      add("Security", "http-anonymous", text("RIGHTS"), "rights of an HTTP request without a token")
+          .details(
+              "Examples are 'read' and 'read,register:*'. Listing or changing the gossip keys"
+                  + " always requires a token.")
+          .byDefault("'operate', or 'none' with --http-tokens");
+
+  static final Setting<List<Cidr>> CHECK_ALLOW =
+      add(
+              "Security",
+              "check-allow",
+              list("CIDR", ",", Cidr::parse),
+              "address blocks that health checks may connect to")
+          .byDefault("this host only");
+
+  public static final Setting<Path> CONFIG =
+      add("Files and logging", "config", FILE, "YAML file with any of these options");
+
+  public static final Setting<Path> SERVICE_DIR =
+      add("Files and logging", "service-dir", DIRECTORY, "directory of files that define services")
+          .details("The agent reloads the files when they change.");
+
+  static final Setting<Level> LOG_LEVEL =
+      add(
+          "Files and logging",
+          "log-level",
+          single("LEVEL", AgentSettings::level),
+          "trace, debug, info, warn or error");
+
+  static final Setting<LogFormat> LOG_FORMAT =
+      add(
+              "Files and logging",
+              "log-format",
+              choice(LogFormat.values()),
+              "format of the log on standard error")
+          .details(
+              "'json' writes one object per line, with the fields '@timestamp', '@level',"
+                  + " '@module', '@message' and 'stacktrace'.");
+
+  /** The values of options that are not given. An agent always gossips and serves DNS. */
+  static final Map<Setting<?>, String> DEFAULTS =
+      Map.of(
+          Settings.BIND,
+          "127.0.0.1:" + GossipConfig.DEFAULT_PORT,
+          Settings.DNS,
+          "127.0.0.1:" + Settings.DNS_PORT,
+          HTTP,
+          HTTP_ADDRESS,
+          SKIP_LEAVE_ON_INTERRUPT,
+          "false",
+          RESTART_GRACE,
+          "0s",
+          LOG_LEVEL,
+          "info",
+          LOG_FORMAT,
+          "text");
+
+  private AgentSettings() {}
+
+  /** Returns every option of the agent, in the order of the help. */
+  public static List<Setting<?>> all() {
+    return ALL.stream()
+        .sorted(Comparator.comparingInt(setting -> SECTIONS.indexOf(setting.section())))
+        .toList();
+  }
+
+  /** Returns the default that the agent's help states; empty if it states none. */
+  public static String defaultText(Setting<?> setting) {
+    return setting.equals(Settings.NODE)
+        ? "the host name"
+        : DEFAULTS.getOrDefault(setting, setting.defaultText());
+  }
+
+  private static <T> Setting<T> add(
+      String section, String name, ValueType<T> type, String summary) {
+    Setting<T> setting = new Setting<>(section, name, type, summary);
+    ALL.add(setting);
+    return setting;
+  }
+
+  private static Level level(String text) {
+    return AgentLog.level(text)
+        .orElseThrow(() -> ValueType.mustBe("trace, debug, info, warn or error", text));
+  }
+}
