@@ -27,6 +27,10 @@ module io.paceline.catalog {
       io.paceline.gossip;
   exports io.paceline.catalog.local to
       io.paceline,
+      io.paceline.dns,
+      io.paceline.http,
+      io.paceline.kubernetes,
+      io.paceline.sidecar,
       io.paceline.consulapi,
       io.paceline.gossip,
       io.paceline.probes;
@@ -39,6 +43,7 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
+      io.paceline.kubernetes,
       io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.catalog.watch to

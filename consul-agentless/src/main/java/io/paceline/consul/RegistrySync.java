@@ -7,7 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
@@ -92,7 +92,7 @@ public final class RegistrySync implements AutoCloseable {
    * service that Consul's ACLs protect. An external node is registered in Consul directly.
    */
   private static boolean belongsInConsul(ServiceInstance instance) {
-    return !MirroredInstances.isMirrored(instance) && instance.externalNode().isEmpty();
+    return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
   }
 
   /** Completes when the catalog shows what the local registry had published before the call. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ final class RegistrySyncTest {
   void own_services_reach_consul_but_not_what_was_found_on_the_link() {
     ServiceInstance own = ServiceInstance.builder("web").port(80).build();
     ServiceInstance found =
-        ServiceInstance.builder("db").meta(Map.of(MirroredInstances.SOURCE_KEY, "mdns")).build();
+        ServiceInstance.builder("db").port(0).meta(Map.of(Origin.META, "mdns")).build();
     CatalogSnapshot published = new SnapshotBuilder().snapshot();
 
     assertThat(RegistrySync.wanted(List.of(own, found), published, "a")).containsOnlyKeys("web");

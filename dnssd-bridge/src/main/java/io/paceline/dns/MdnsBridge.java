@@ -3,10 +3,10 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.dns.mdns.ImportCandidates;
 import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.validation.RequiredLibraries;
 import java.util.Set;
@@ -68,11 +68,7 @@ public final class MdnsBridge implements AutoCloseable {
 
   /** Deregisters the imports of an earlier run. For a node that no longer imports. */
   public static void deregisterImports(ServiceRegistry registry) {
-    for (ServiceInstance instance : registry.registrations()) {
-      if (ImportCandidates.isImported(instance)) {
-        var unused = registry.deregister(instance.id());
-      }
-    }
+    var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
   }
 
   /** The current status, at most a few seconds old. */

@@ -6,6 +6,8 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +30,8 @@ final class Draft implements RegistryDraft {
   /** Empty for a service that was removed. */
   private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
 
+  private Origin origin = Origin.JAVA;
+
   Draft(
       String nodeName,
       LongSupplier epochMillis,
@@ -37,6 +41,12 @@ final class Draft implements RegistryDraft {
     this.epochMillis = epochMillis;
     this.validator = validator;
     this.before = before;
+  }
+
+  /** Sets the origin of the services that this change registers. */
+  Draft from(Origin value) {
+    origin = value;
+    return this;
   }
 
   Map<String, Optional<LocalService>> changed() {
@@ -56,6 +66,15 @@ final class Draft implements RegistryDraft {
   @Override
   public Optional<RegisteredService> service(String id) {
     return find(id).map(service -> service);
+  }
+
+  @Override
+  public Optional<RegisteredService> predecessor(ServiceInstance instance) {
+    return continued(instance).map(service -> service);
+  }
+
+  private Optional<LocalService> continued(ServiceInstance instance) {
+    return find(instance.id()).filter(old -> old.isContinuedBy(origin, instance));
   }
 
   private Optional<LocalService> find(String id) {
@@ -82,9 +101,8 @@ final class Draft implements RegistryDraft {
   @Override
   public void register(ServiceInstance instance, List<HealthCheck> checks) {
     String id = instance.id();
-    Optional<LocalService> old = find(id);
-    ServiceInstance described = filledIn(instance, old);
-    validator.accept(described);
+    Optional<LocalService> old = continued(instance);
+    ServiceInstance described = admit(origin, filledIn(instance, old));
     for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
       if (check.isMaintenance()) {
         described = described.toBuilder().putCheck(check).build();
@@ -93,12 +111,21 @@ final class Draft implements RegistryDraft {
     LocalService base =
         new LocalService(
             id,
+            origin,
             old.map(LocalService::instance).orElse(described),
             old.map(LocalService::checks).orElse(List.of()),
             Optional.empty(),
             false,
             old.filter(service -> service.isRestartingAs(instance)).isPresent());
     put(base.with(described, checks));
+  }
+
+  /** Validates an instance, which must claim no role, and marks it with its true origin. */
+  private ServiceInstance admit(Origin from, ServiceInstance instance) {
+    instance.externalNode().ifPresent(MemberNode::requireNoRole);
+    ServiceInstance marked = from.kind().mark(instance);
+    validator.accept(marked);
+    return marked;
   }
 
   /**
@@ -131,11 +158,16 @@ final class Draft implements RegistryDraft {
       throw new IllegalArgumentException(
           "service \"%s\" must keep its id, not become \"%s\"".formatted(id, changedInstance.id()));
     }
+    if (!old.isContinuedBy(old.origin(), changedInstance)) {
+      throw new IllegalArgumentException(
+          "an update cannot move \"%s\" to the service \"%s\": register it again instead"
+              .formatted(id, changedInstance.service()));
+    }
     if (changedInstance.node().isEmpty() && !old.isNode()) {
       changedInstance = changedInstance.toBuilder().node(nodeName).build();
     }
     if (!old.isNode()) {
-      validator.accept(changedInstance);
+      changedInstance = admit(old.origin(), changedInstance);
     }
     put(
         old.with(changedInstance, old.checks())
@@ -162,6 +194,12 @@ final class Draft implements RegistryDraft {
       changed.put(id, Optional.empty());
     }
     return existed;
+  }
+
+  /** Removes a service, unless its ID has another owner by now. */
+  boolean deregister(LocalService service) {
+    return find(service.key()).filter(service::isContinuedBy).isPresent()
+        && deregister(service.key());
   }
 
   // Checks and maintenance; of a service, or of the node.

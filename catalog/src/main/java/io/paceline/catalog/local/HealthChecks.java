@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,10 @@ final class HealthChecks {
   private final RandomGenerator random;
   private final Prober prober;
   private final AliasChecks aliases;
-  private final Map<String, Map<String, RunningCheck>> byService = new HashMap<>();
+  private final Map<String, Started> byService = new HashMap<>();
+
+  /** The running checks of a service, by ID. */
+  private record Started(LocalService service, Map<String, RunningCheck> checks) {}
 
   HealthChecks(
       Listener listener,
@@ -63,7 +65,7 @@ final class HealthChecks {
    */
   void run(LocalService service, Map<String, CheckTimes> restored) {
     String id = service.key();
-    Map<String, RunningCheck> before = byService.getOrDefault(id, Map.of());
+    Map<String, RunningCheck> before = continuedBy(service);
     Map<String, RunningCheck> now = new LinkedHashMap<>();
     for (HealthCheck check : service.checks()) {
       RunningCheck running = before.get(check.id());
@@ -75,12 +77,25 @@ final class HealthChecks {
       }
       now.put(check.id(), running);
     }
-    stopAll(before, now);
+    stopAll(checksOf(id), now);
     if (now.isEmpty()) {
       byService.remove(id);
     } else {
-      byService.put(id, now);
+      byService.put(id, new Started(service, now));
     }
+  }
+
+  private Map<String, RunningCheck> checksOf(String serviceId) {
+    Started started = byService.get(serviceId);
+    return started == null ? Map.of() : started.checks();
+  }
+
+  /** The running checks that a service may keep: none if its ID had another owner. */
+  private Map<String, RunningCheck> continuedBy(LocalService service) {
+    Started started = byService.get(service.key());
+    return started != null && started.service().isContinuedBy(service)
+        ? started.checks()
+        : Map.of();
   }
 
   @SuppressWarnings("ReferenceEquality") // an equal but new TTL check restarts the TTL
@@ -127,7 +142,7 @@ final class HealthChecks {
 
   /** A service with the present times of its checks, which need not have started yet. */
   StoredService toStore(LocalService service, long epochMillis) {
-    Map<String, RunningCheck> started = byService.getOrDefault(service.key(), Map.of());
+    Map<String, RunningCheck> started = continuedBy(service);
     Map<String, CheckTimes> times = new HashMap<>();
     for (HealthCheck check : service.checks()) {
       RunningCheck running = started.get(check.id());
@@ -138,12 +153,18 @@ final class HealthChecks {
               : RunningCheck.initialTimes(check, epochMillis));
     }
     return new StoredService(
-        service.key(), service.storedInstance(), service.checks(), times, service.token());
+        service.key(),
+        service.origin(),
+        service.storedInstance(),
+        service.checks(),
+        times,
+        service.token());
   }
 
   /** Ends all checks of a service. */
   void stop(String serviceId) {
-    stopAll(Optional.ofNullable(byService.remove(serviceId)).orElse(Map.of()), Map.of());
+    stopAll(checksOf(serviceId), Map.of());
+    byService.remove(serviceId);
   }
 
   /** Ends every check, and closes the sockets of those that are running. */
@@ -167,7 +188,7 @@ final class HealthChecks {
    * @throws IllegalArgumentException if there is no such check
    */
   void report(String serviceId, String checkId, CheckResult result) {
-    RunningCheck running = byService.getOrDefault(serviceId, Map.of()).get(checkId);
+    RunningCheck running = checksOf(serviceId).get(checkId);
     if (running == null || !running.check().isTtl()) {
       throw new IllegalArgumentException(
           "service \"" + serviceId + "\" has no TTL check \"" + checkId + "\"");

@@ -336,7 +336,14 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     batch.changes.forEach(
         (id, now) -> {
           Optional<LocalService> before = Optional.ofNullable(state.services().get(id));
-          latest.put(id, now.map(service -> before.map(service::withResultsOf).orElse(service)));
+          latest.put(
+              id,
+              now.map(
+                  service ->
+                      before
+                          .filter(old -> old.isContinuedBy(service))
+                          .map(service::withResultsOf)
+                          .orElse(service)));
           RegistryLog.onChange(id, before, now);
         });
     replace(latest);
@@ -488,9 +495,11 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void onCriticalForTooLong(String id, HealthCheck check) {
-      if (!id.isEmpty() && deregistering.add(id)) {
+      LocalService critical = state.services().get(id);
+      if (critical != null && !critical.isNode() && deregistering.add(id)) {
         LOG.warn("deregistering service {}: its {} was critical for too long", id, check);
-        deregister(id)
+        // A change that is queued before this one may give the ID to another owner.
+        change(draft -> ((Draft) draft).deregister(critical))
             .whenComplete((existed, failure) -> deregistering.remove(id))
             .exceptionally(
                 failure -> {

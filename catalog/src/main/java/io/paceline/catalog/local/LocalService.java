@@ -6,6 +6,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Set;
  */
 record LocalService(
     String key,
+    Origin origin,
     ServiceInstance instance,
     List<HealthCheck> checks,
     Optional<ServiceToken> token,
@@ -37,13 +40,20 @@ record LocalService(
 
   static LocalService restored(StoredService stored) {
     return new LocalService(
-        stored.key(), stored.instance(), stored.checks(), stored.token(), true, false);
+        stored.key(),
+        stored.origin(),
+        stored.instance(),
+        stored.checks(),
+        stored.token(),
+        true,
+        false);
   }
 
   /** A node without checks. */
   static LocalService node() {
     return new LocalService(
         NODE,
+        Origin.JAVA,
         ServiceInstance.builder("node").port(0).build(),
         List.of(),
         Optional.empty(),
@@ -55,12 +65,25 @@ record LocalService(
     return key.isEmpty();
   }
 
+  /**
+   * Whether a registration under this service's ID continues it. Any other one starts from an empty
+   * record, so that a former owner of the ID leaves nothing behind.
+   */
+  boolean isContinuedBy(Origin from, ServiceInstance described) {
+    return origin.equals(from) && Names.equal(instance.service(), described.service());
+  }
+
+  boolean isContinuedBy(LocalService next) {
+    return isContinuedBy(next.origin, next.instance);
+  }
+
   LocalService withToken(ServiceToken value) {
-    return new LocalService(key, instance, checks, Optional.of(value), restored, restarting);
+    return new LocalService(
+        key, origin, instance, checks, Optional.of(value), restored, restarting);
   }
 
   LocalService withRestarting(boolean value) {
-    return new LocalService(key, instance, checks, token, restored, value);
+    return new LocalService(key, origin, instance, checks, token, restored, value);
   }
 
   /** Whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
@@ -96,7 +119,13 @@ record LocalService(
     }
     wanted.forEach(check -> results.add(result(check)));
     return new LocalService(
-        key, described.toBuilder().checks(results).build(), wanted, token, restored, restarting);
+        key,
+        origin,
+        described.toBuilder().checks(results).build(),
+        wanted,
+        token,
+        restored,
+        restarting);
   }
 
   /** Verifies the number, the ids and the sizes of the checks. */
@@ -143,12 +172,18 @@ record LocalService(
         current = current.toBuilder().putCheck(latest.result(check)).build();
       }
     }
-    return new LocalService(key, current, checks, token, restored, restarting);
+    return new LocalService(key, origin, current, checks, token, restored, restarting);
   }
 
   LocalService withResult(CheckReport result) {
     return new LocalService(
-        key, instance.toBuilder().putCheck(result).build(), checks, token, restored, restarting);
+        key,
+        origin,
+        instance.toBuilder().putCheck(result).build(),
+        checks,
+        token,
+        restored,
+        restarting);
   }
 
   // Maintenance.
@@ -173,6 +208,12 @@ record LocalService(
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
     return new LocalService(
-        key, instance.toBuilder().checks(kept).build(), checks, token, restored, restarting);
+        key,
+        origin,
+        instance.toBuilder().checks(kept).build(),
+        checks,
+        token,
+        restored,
+        restarting);
   }
 }

@@ -28,6 +28,14 @@ final class RegistryLog {
     } else if (before.isEmpty() && !now.get().isNode()) {
       LOG.info("registered {}", subject(key));
       warnIfNoLabel(now.get().instance().service());
+    } else if (before.isPresent() && !before.get().isContinuedBy(now.get())) {
+      LOG.info(
+          "registered {} by {}; it replaces {}, which was registered by {}",
+          subject(key),
+          now.get().origin(),
+          DisplayText.line(before.get().instance().service()),
+          before.get().origin());
+      warnIfNoLabel(now.get().instance().service());
     } else {
       ServiceInstance old = before.orElse(LocalService.node()).instance();
       ServiceInstance instance = now.get().instance();
@@ -44,7 +52,8 @@ final class RegistryLog {
   private static void warnIfNoLabel(String service) {
     if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
       LOG.warn(
-          "DNS cannot find the service {} under its name: use a name without dots, of at most {} bytes",
+          "DNS cannot find the service {} under its name: use a name without dots, of at most {}"
+              + " bytes",
           DisplayText.excerpt(service),
           LABEL_BYTES_MAX);
     }

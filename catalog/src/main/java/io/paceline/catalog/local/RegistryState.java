@@ -5,8 +5,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.Origin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,14 +67,15 @@ record RegistryState(
   }
 
   /**
-   * Whether the description, the token or the checks of a service are not the same in the other
-   * state.
+   * Whether the origin, the description, the token or the checks of a service are not the same in
+   * the other state.
    */
   boolean differs(RegistryState other, String id) {
     LocalService ours = services.get(id);
     LocalService theirs = other.services.get(id);
     return ours == null
         || theirs == null
+        || !ours.origin().equals(theirs.origin())
         || !ours.instance().equals(theirs.instance())
         || !ours.token().equals(theirs.token())
         || !definitions(ours).equals(definitions(theirs));
@@ -129,7 +130,7 @@ record RegistryState(
 
   /** The health of this node says nothing about such an instance. */
   private static boolean runsElsewhere(ServiceInstance instance) {
-    return instance.externalNode().isPresent() || MirroredInstances.isMirrored(instance);
+    return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
   }
 
   /** The ids that have no service. */

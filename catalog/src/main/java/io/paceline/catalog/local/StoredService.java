@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Set;
  */
 public record StoredService(
     String key,
+    Origin origin,
     ServiceInstance instance,
     List<HealthCheck> checks,
     Map<String, CheckTimes> times,
@@ -59,7 +61,7 @@ public record StoredService(
         now.putCheck(critical(result, NOT_CHECKED));
       }
     }
-    return new StoredService(key, now.build(), checks, later, token);
+    return new StoredService(key, origin, now.build(), checks, later, token);
   }
 
   private static CheckReport critical(CheckReport result, String output) {

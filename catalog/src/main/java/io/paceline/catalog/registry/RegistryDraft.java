@@ -19,9 +19,19 @@ public interface RegistryDraft {
   /** A service by its id, or the node. */
   Optional<RegisteredService> service(String id);
 
+  /**
+   * Returns the service that registering this instance would continue: the one with its ID, if that
+   * has the same service name and was registered in the same way. Carry checks over only from this
+   * one, because any other service under the ID has another owner.
+   */
+  Optional<RegisteredService> predecessor(ServiceInstance instance);
+
   // Services.
 
-  /** See {@link ServiceRegistry#register(ServiceInstance, List)}. Maintenance mode is preserved. */
+  /**
+   * See {@link ServiceRegistry#register(ServiceInstance, List)}. A predecessor's maintenance
+   * continues.
+   */
   void register(ServiceInstance instance, List<HealthCheck> checks);
 
   /**

@@ -108,6 +108,9 @@ public interface ServiceRegistry {
    * check with the same id keeps its last result. Status changes are broadcast immediately,
    * output-only changes within 5 minutes.
    *
+   * <p>If the ID belonged to another service name, or was not registered through Java, nothing of
+   * that registration is kept. The meta key {@code paceline-origin} is reserved.
+   *
    * @param checks at most {@value RegisteredService#CHECKS_MAX}, with different ids
    * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
    *     check
@@ -118,7 +121,8 @@ public interface ServiceRegistry {
    * Changes a service; its checks keep running. Fails with {@link IllegalArgumentException} if no
    * service has this id.
    *
-   * @param change returns the new description, under the same id; see {@link #change}
+   * @param change returns the new description, with the same ID and service name; see {@link
+   *     #change}
    */
   default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
     requireNonNull(id, "id");

@@ -11,8 +11,8 @@ public final class MemberNode {
   /** The service whose instances stand for the members, as they stand for Consul's servers. */
   public static final String SERVICE = "consul";
 
-  /** Tells those instances from registered ones. */
-  public static final Map<String, String> SERVICE_META = Map.of("paceline", "member");
+  /** Tells those instances from registered ones, which cannot have this key and value. */
+  public static final Map<String, String> SERVICE_META = Map.of(Origin.META, "member");
 
   /** The tag with which a member announces that it replicates the catalog. */
   public static final String PROTOCOL_TAG = "pl";
@@ -29,6 +29,19 @@ public final class MemberNode {
     return node.meta().containsKey("agentless")
         ? Optional.ofNullable(node.meta().get("member"))
         : Optional.empty();
+  }
+
+  /**
+   * Verifies that an external node does not pose as a member's node.
+   *
+   * @throws IllegalArgumentException if its meta has a key that marks those
+   */
+  public static void requireNoRole(NodeEntry external) {
+    if (isMember(external) || registrant(external).isPresent()) {
+      throw new IllegalArgumentException(
+          "the node meta \"%s\" and \"agentless\" are reserved for the nodes of members"
+              .formatted(PROTOCOL_TAG));
+    }
   }
 
   /** Whether the first node is a member's, and the second is the same host in Consul. */

@@ -10,6 +10,7 @@ import io.paceline.catalog.WatchedCatalog;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.snapshot.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,7 @@ class HealthChecksTest {
 
   private static LocalService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).port(0).build();
-    return new LocalService(id, instance, List.of(), Optional.empty(), false, false)
+    return new LocalService(id, Origin.JAVA, instance, List.of(), Optional.empty(), false, false)
         .with(instance, List.of(wanted));
   }
 

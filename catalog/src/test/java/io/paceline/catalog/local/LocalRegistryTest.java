@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.Prober.WatchEnd;
 import io.paceline.catalog.probe.Probe;
@@ -16,6 +18,8 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +36,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What readers see of a registry, and what its disk holds; the time is virtual. */
 class LocalRegistryTest {
@@ -738,5 +744,157 @@ class LocalRegistryTest {
     report("db", "a", CheckResult.critical("down"));
     timer.pass(INTERVAL);
     assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  // Origins.
+
+  private CompletableFuture<Boolean> change(
+      Origin origin, java.util.function.Consumer<RegistryDraft> change) {
+    return new OriginRegistry(registry, origin.kind())
+        .change(
+            origin.name(),
+            draft -> {
+              change.accept(draft);
+              return true;
+            });
+  }
+
+  private static ServiceInstance instanceX(String service) {
+    return ServiceInstance.builder(service).id("x").port(0).build();
+  }
+
+  /** Gives the ID x all the state that a registration can have. */
+  private void occupyX(Origin origin) {
+    done(
+        change(
+            origin,
+            draft -> {
+              draft.register(instanceX("web"), List.of(ttl("up")));
+              draft.setToken("x", ServiceToken.of("secret"));
+              draft.beginMaintenance("x", "");
+              draft.drainUntilRestart("x", TTL);
+            }));
+    report("x", "up", CheckResult.passing("the former owner's"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HTTP, one, db", "HTTP, two, web", "FILE, '', web", "JAVA, '', web"})
+  void nothing_survives_when_an_id_gets_another_service_name_or_origin(
+      Origin.Kind kind, String name, String service) {
+    occupyX(new Origin(Origin.Kind.HTTP, "one"));
+
+    done(
+        change(
+            new Origin(kind, name),
+            draft -> {
+              assertThat(draft.predecessor(instanceX(service))).isEmpty();
+              draft.register(instanceX(service), List.of(ttl("up")));
+            }));
+
+    assertThat(shown("x").checks())
+        .extracting(CheckReport::id, CheckReport::status)
+        .containsExactly(tuple("up", HealthStatus.CRITICAL));
+    assertThat(shown("x").drainingUntil()).isEmpty();
+    assertThat(registry.service("x").flatMap(RegisteredService::token)).isEmpty();
+  }
+
+  @Test
+  void the_same_origin_continues_its_registration_after_a_restart() {
+    Origin origin = new Origin(Origin.Kind.HTTP, "one");
+    occupyX(origin);
+    timer.pass(Duration.ofSeconds(1)); // the result is stored
+    restart();
+
+    done(change(origin, draft -> draft.register(instanceX("WEB"), List.of(ttl("up")))));
+
+    assertThat(shown("x").checks()).anyMatch(CheckReport::isMaintenance);
+    assertThat(shown("x").check("up").map(CheckReport::status)).contains(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_new_origin_is_stored_even_if_nothing_else_changes() {
+    register("web");
+    OriginRegistry files = new OriginRegistry(registry, Origin.Kind.FILE);
+    done(files.register(ServiceInstance.builder("web").port(0).build()));
+
+    restart();
+
+    assertThat(new OriginRegistry(registry, Origin.Kind.FILE).instances()).hasSize(1);
+  }
+
+  @Test
+  void an_equal_check_of_a_new_owner_does_not_inherit_the_time_it_was_critical() {
+    HealthCheck check = http().deregisterAfter(TTL).build();
+    done(registry.register(instanceX("web"), List.of(check)));
+    timer.pass(TTL.minusSeconds(5));
+
+    done(registry.register(instanceX("db"), List.of(check)));
+    timer.pass(TTL.minusSeconds(5));
+
+    assertThat(shown("x").service()).isEqualTo("db");
+  }
+
+  @Test
+  void the_expiry_of_a_former_owner_does_not_remove_its_successor() {
+    done(
+        registry.register(
+            instanceX("web"), List.of(HealthCheck.ttl(TTL).deregisterAfter(TTL).build())));
+    owner.written = new CompletableFuture<>();
+    CompletableFuture<Void> successor = registry.register(instanceX("db"));
+    timer.pass(TTL.multipliedBy(3));
+
+    owner.written.complete(null);
+    done(successor);
+
+    assertThat(shown("x").service()).isEqualTo("db");
+  }
+
+  @Test
+  void an_origin_removes_only_its_own_registrations() {
+    OriginRegistry pods = new OriginRegistry(registry, Origin.Kind.POD);
+    done(pods.register(instanceX("web")));
+    done(registry.register(instanceX("web")));
+
+    assertThat(done(pods.deregister("x"))).isFalse();
+    done(pods.deregisterAll());
+
+    assertThat(owner.shown).containsKey("x");
+  }
+
+  @Test
+  void only_the_registry_marks_an_instance_for_other_members() {
+    done(new OriginRegistry(registry, Origin.Kind.MDNS).register(instanceX("web")));
+    done(registry.update("x", old -> old.toBuilder().meta(Map.of()).build()));
+    assertThat(Origin.Kind.MDNS.marks(shown("x"))).isTrue();
+    Map<String, String> mark = shown("x").meta();
+    register("db");
+
+    assertRejected(registry.register(shown("x")), "is reserved");
+    assertRejected(registry.update("db", old -> old.toBuilder().meta(mark).build()), "is reserved");
+  }
+
+  @Test
+  void an_external_node_cannot_pose_as_the_node_of_a_member() {
+    for (Map<String, String> meta :
+        List.of(Map.of("pl", "1"), Map.of("agentless", "paceline", "member", "a"))) {
+      NodeEntry node = NodeEntry.builder("rds", "10.0.0.9", "dc1").meta(meta).build();
+
+      assertRejected(
+          registry.register(instanceX("db").toBuilder().externalNode(node).build()), "reserved");
+    }
+  }
+
+  @Test
+  void an_update_cannot_change_the_service_name() {
+    register("web");
+
+    assertRejected(
+        registry.update("web", old -> old.toBuilder().service("db").build()), "register it again");
+  }
+
+  private void assertRejected(CompletableFuture<?> change, String reason) {
+    assertThatThrownBy(() -> done(change))
+        .hasCauseInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
   }
 }

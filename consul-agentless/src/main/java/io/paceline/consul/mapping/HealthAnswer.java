@@ -6,7 +6,10 @@ import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.DrainCheck;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.HealthEntryJson;
@@ -64,9 +67,18 @@ public final class HealthAnswer {
   private static ServiceEntry entry(HealthEntryJson json) {
     NodeEntry node = json.node().toEntry();
     List<CheckReport> checks = json.checks().stream().map(CheckJson::toReport).toList();
-    return ServiceEntry.of(
-        DrainCheck.removedFrom(
-            ServiceMeta.toInstance(json.service()).node(node.name()).checks(checks).build()),
-        node);
+    return entry(ServiceMeta.toInstance(json.service()), checks, node);
+  }
+
+  /**
+   * Places an instance from Consul's catalog on its node. Its {@link Origin} counts only on the
+   * node of a member: on other nodes, any client of Consul's agent writes the meta.
+   */
+  public static ServiceEntry entry(
+      ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {
+    ServiceInstance instance =
+        DrainCheck.removedFrom(described.node(node.name()).checks(checks).build());
+    boolean trusted = MemberNode.registrant(node).isPresent();
+    return ServiceEntry.of(trusted ? instance : Origin.unmarked(instance), node);
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.json.ServiceJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -112,7 +113,7 @@ public final class ServiceMeta {
     Map<Integer, String> strings = new TreeMap<>();
     meta.forEach(
         (key, value) -> {
-          if (!key.startsWith(PREFIX)) {
+          if (!key.startsWith(PREFIX) || key.equals(Origin.META)) {
             plain.put(key, value);
           } else if (key.matches(TXT + "[0-9]{1,2}")) {
             strings.put(Integer.valueOf(key.substring(TXT.length())), value);

@@ -13,7 +13,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.MemberNode;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.validation.Names;
@@ -188,7 +188,7 @@ public final class MemberCopies {
 
   private boolean isRegisteredAndHealthy(ServiceEntry original) {
     return isHealthy(original)
-        && !MirroredInstances.isMirrored(original.instance())
+        && !Origin.Kind.MDNS.marks(original.instance())
         && isMember(original.node().name(), MemberCopies::registers);
   }
 

@@ -13,7 +13,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
@@ -173,9 +172,7 @@ final class NodeDump {
       }
       List<CheckReport> all = new ArrayList<>(checks.getOrDefault("", List.of()));
       all.addAll(checks.getOrDefault(id, List.of()));
-      ServiceEntry entry =
-          ServiceEntry.of(
-              DrainCheck.removedFrom(instance.node(node.name()).checks(all).build()), node);
+      ServiceEntry entry = HealthAnswer.entry(instance, all, node);
       entries.add(known.getOrDefault(entry, entry));
     }
   }

@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,8 @@ final class HealthAnswerTest {
                   "Service":{"ID":"web-1","Service":"web","Tags":["v2"],"Address":"","Port":8080,
                   "Meta":{"version":"2"},"Weights":{"Passing":10,"Warning":3}},
                   "Checks":[{"CheckID":"c","Name":"n","Status":"warning","Output":"at 12:01",
-                  "Type":"http","Definition":{},"ModifyIndex":33}]}]""")
+                  "Type":"http","Definition":{},"ModifyIndex":33}]}]\
+                """)
             .get(0);
     assertThat(entry.address()).isEqualTo("10.0.0.1");
     assertThat(entry.node().meta()).containsEntry("rack", "r1");
@@ -41,6 +43,20 @@ final class HealthAnswerTest {
     assertThat(entry.instance().weights()).isEqualTo(Weights.of(10, 3));
     assertThat(entry.instance().health()).isEqualTo(HealthStatus.WARNING);
     assertThat(entry.instance().checks().get(0).output()).isEqualTo("at 12:01");
+  }
+
+  @Test
+  void an_origin_counts_only_on_the_node_of_a_member() throws ConsulException {
+    String entry =
+        """
+        [{"Node":{"Node":"n","Meta":%s},
+          "Service":{"ID":"i","Service":"s","Meta":{"paceline-origin":"dns-update"}}}]\
+        """;
+    String ofMember = "{\"agentless\":\"paceline\",\"member\":\"a\"}";
+
+    assertThat(parse(entry.formatted(ofMember)).get(0).instance())
+        .matches(Origin.Kind.DNS_UPDATE::marks);
+    assertThat(parse(entry.formatted("{}")).get(0).instance().meta()).isEmpty();
   }
 
   @Test

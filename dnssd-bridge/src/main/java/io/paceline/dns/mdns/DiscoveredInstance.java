@@ -4,7 +4,6 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
-import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.dns.records.InstanceName;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -14,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A resolved instance on the link.
@@ -81,10 +79,7 @@ record DiscoveredInstance(
         .port(port)
         .transport(transport())
         .attributes(text)
-        .meta(
-            new TreeMap<>(
-                Map.of(
-                    MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS, InstanceName.META, label)))
+        .meta(Map.of(InstanceName.META, label))
         .build();
   }
 }

@@ -5,8 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.hash.RendezvousRank;
 import io.paceline.validation.Names;
@@ -25,10 +24,7 @@ import java.util.stream.Collectors;
  * published or registered. If several nodes see an instance, the first by rendezvous hash keeps it.
  * This class registers nothing itself. Not thread-safe.
  */
-public final class ImportCandidates {
-  /** The source that the meta of an imported instance names. */
-  static final String MDNS = "mdns";
-
+final class ImportCandidates {
   /** Leaves room for the host of every instance on the link, and for as many that have gone. */
   private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
 
@@ -46,10 +42,6 @@ public final class ImportCandidates {
 
   ImportCandidates(String node) {
     this.node = node;
-  }
-
-  public static boolean isImported(ServiceInstance instance) {
-    return MDNS.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 
   /** Notes that a host name on the link is a member's. */
@@ -112,7 +104,7 @@ public final class ImportCandidates {
       for (int i = 0; i < entries.size(); i++) {
         ServiceEntry entry = entries.get(i);
         String id = entry.instance().id();
-        if (!isImported(entry.instance())) {
+        if (!Origin.Kind.MDNS.marks(entry.instance())) {
           originals.put(labels.get(i), entry);
         } else if (RendezvousRank.of(node, id, List.of(entry.node().name())) > 0) {
           importedByPeer.add(id);

@@ -2,8 +2,9 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class Importer {
 
   private final Set<String> services;
   private final ServiceCatalog catalog;
-  private final ServiceRegistry registry;
+  private final OriginRegistry registry;
   private final Consumer<Set<String>> incompleteListener;
   private final ImportCandidates candidates;
   private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
@@ -67,7 +68,7 @@ final class Importer {
       ServiceRegistry registry,
       Consumer<Set<String>> incompleteListener) {
     this.catalog = catalog;
-    this.registry = registry;
+    this.registry = new OriginRegistry(registry, Origin.Kind.MDNS);
     this.incompleteListener = incompleteListener;
     this.services = services;
     candidates = new ImportCandidates(node);
@@ -127,9 +128,7 @@ final class Importer {
 
   private Map<String, ServiceInstance> imports() {
     Map<String, ServiceInstance> imports = new LinkedHashMap<>();
-    registry.registrations().stream()
-        .filter(ImportCandidates::isImported)
-        .forEach(instance -> imports.put(instance.id(), instance));
+    registry.instances().forEach(instance -> imports.put(instance.id(), instance));
     return imports;
   }
 
@@ -193,15 +192,6 @@ final class Importer {
    */
   void close() {
     changes = changes.whenComplete((done, failure) -> announce(Set.of()));
-    var unused =
-        registry.change(
-            draft -> {
-              draft.services().stream()
-                  .map(RegisteredService::instance)
-                  .filter(ImportCandidates::isImported)
-                  .toList()
-                  .forEach(instance -> draft.deregister(instance.id()));
-              return null;
-            });
+    var unused = registry.deregisterAll();
   }
 }

@@ -7,6 +7,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.IpAddress;
@@ -117,7 +118,7 @@ final class Publications {
   private static boolean isAvailable(ServiceInstance instance) {
     return instance.health() != HealthStatus.CRITICAL
         && instance.drainingUntil().isEmpty()
-        && !ImportCandidates.isImported(instance);
+        && !Origin.Kind.MDNS.marks(instance);
   }
 
   private void addInstance(ServiceEntry entry, String label) {

@@ -1,9 +1,8 @@
 package io.paceline.dns.records;
 
-import static io.paceline.catalog.snapshot.MirroredInstances.isMirrored;
-
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.validation.Names;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -40,7 +39,9 @@ public final class InstanceName {
         new ArrayList<>(entries.stream().map(entry -> shortened(requested(entry))).toList());
     // A copy gives way first, so that a host on an mDNS link cannot rename a registered instance.
     if (replaceDuplicates(
-            entries, names, e -> isMirrored(e.instance()) ? defaultName(e) : requested(e))
+            entries,
+            names,
+            e -> Origin.Kind.MDNS.marks(e.instance()) ? defaultName(e) : requested(e))
         && replaceDuplicates(entries, names, InstanceName::defaultName)
         && replaceDuplicates(entries, names, InstanceName::exactName)) {
       List<String> before;

@@ -3,6 +3,7 @@ package io.paceline.dns.records;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.validation.Names;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,11 +20,11 @@ import org.xbill.DNS.Type;
 
 /**
  * The meta of an instance that keeps what a DNS UPDATE has sent and an instance cannot express, so
- * that every member can serve the records as they were sent (ADR 83). Any client may write meta, so
- * invalid values are ignored. Stateless.
+ * that every member can serve the records as they were sent (ADR 83). Any client may write these
+ * keys, so they count only on an instance whose {@link Origin} is DNS UPDATE. Stateless.
  */
 public final class UpdateMeta {
-  /** The SRV data. It also marks what updates may change. */
+  /** The SRV data. */
   public static final String SRV = "dns-update-srv";
 
   /** The absolute name, in lower case, at which the instance's {@link #addresses} are served. */
@@ -40,9 +41,23 @@ public final class UpdateMeta {
 
   private UpdateMeta() {}
 
+  private static @Nullable String sent(ServiceInstance instance, String key) {
+    return Origin.Kind.DNS_UPDATE.marks(instance) ? instance.meta().get(key) : null;
+  }
+
+  /** The value of {@link #HOST}; null unless an update has sent addresses for the instance. */
+  public static @Nullable String host(ServiceInstance instance) {
+    return sent(instance, HOST);
+  }
+
+  /** Whether the instance only holds addresses that an update has sent without an SRV record. */
+  public static boolean isLoneHost(ServiceInstance instance) {
+    return host(instance) != null && sent(instance, SRV) == null;
+  }
+
   /** The SRV record as it was sent; null unless an update registered the instance. */
   public static @Nullable SRVRecord srv(Name owner, ServiceInstance instance) {
-    String data = instance.meta().get(SRV);
+    String data = sent(instance, SRV);
     if (data == null) {
       return null;
     }

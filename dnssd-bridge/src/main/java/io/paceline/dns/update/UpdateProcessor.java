@@ -4,7 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateKey;
@@ -165,7 +167,7 @@ public final class UpdateProcessor implements AutoCloseable {
 
   /** Completes when queries see the update. */
   private CompletableFuture<Result> apply(UpdateRequest request) {
-    return registry
+    return new OriginRegistry(registry, Origin.Kind.DNS_UPDATE)
         .change(draft -> new UpdateTransaction(request, published(request.domain()), draft).apply())
         .thenCompose(renewed -> request.lease().confirm(renewed, registry))
         .thenCompose(confirmed -> catalog.caughtUp())

@@ -28,7 +28,7 @@ record UpdatedHosts(UpdateKey key, RegistryDraft draft) {
     return draft
         .service(id(host))
         .map(RegisteredService::instance)
-        .filter(instance -> instance.service().equals(UpdateMeta.HOST_SERVICE))
+        .filter(UpdateMeta::isLoneHost)
         .map(instance -> UpdateMeta.addresses(host, instance))
         .orElse(List.of());
   }

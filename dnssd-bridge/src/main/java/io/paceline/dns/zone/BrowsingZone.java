@@ -129,7 +129,7 @@ final class BrowsingZone implements Zone {
 
   private boolean isListed(ServiceEntry entry, Transport transport) {
     return entry.instance().transport() == transport
-        && !entry.instance().service().equals(UpdateMeta.HOST_SERVICE)
+        && !UpdateMeta.isLoneHost(entry.instance())
         && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
   }
 
@@ -204,7 +204,7 @@ final class BrowsingZone implements Zone {
   }
 
   private static boolean hasSentHost(ServiceEntry entry) {
-    return entry.instance().meta().containsKey(UpdateMeta.HOST);
+    return UpdateMeta.host(entry.instance()) != null;
   }
 
   /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */

@@ -136,7 +136,7 @@ final class CatalogIndex {
   }
 
   private static String hostKey(ServiceEntry entry) {
-    String host = entry.instance().meta().get(UpdateMeta.HOST);
+    String host = UpdateMeta.host(entry.instance());
     return host == null ? "" : reverse(host) + END + identity(entry);
   }
 

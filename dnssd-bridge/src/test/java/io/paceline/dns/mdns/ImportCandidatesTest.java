@@ -7,6 +7,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ class ImportCandidatesTest {
   }
 
   private static ServiceInstance at(String node, DiscoveredInstance instance) {
-    return instance.toInstance().toBuilder().node(node).build();
+    return Origin.Kind.MDNS.mark(instance.toInstance()).toBuilder().node(node).build();
   }
 
   private boolean isSelected(DiscoveredInstance instance, CatalogSnapshot catalog) {

@@ -4,11 +4,14 @@ import static io.paceline.dns.mdns.ImportCandidatesTest.seen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
@@ -58,7 +61,7 @@ class ImporterTest {
 
   @Test
   void imports_of_an_earlier_run_stay_until_the_link_has_responded() {
-    node.catalog().register(A.toInstance()).join();
+    new OriginRegistry(node.catalog(), Origin.Kind.MDNS).register(A.toInstance()).join();
     Importer importer = importer();
     reconcileUntil(
         importer, 0, scan(false, B), () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
@@ -69,7 +72,7 @@ class ImporterTest {
 
   @Test
   void imports_of_an_earlier_run_expire_if_the_link_stays_down() {
-    node.catalog().register(A.toInstance()).join();
+    new OriginRegistry(node.catalog(), Origin.Kind.MDNS).register(A.toInstance()).join();
     reconcileUntil(
         importer(),
         Importer.RESTORED_MILLIS_MAX,
@@ -102,5 +105,16 @@ class ImporterTest {
     importer.reconcile(0, full);
     assertThat(importer.status().dropped()).isOne();
     assertThat(incomplete).containsExactly(Set.of("ipp"));
+  }
+
+  @Test
+  void a_registration_that_looks_like_an_import_is_left_alone() {
+    Map<String, String> meta = Map.of("paceline-source", "mdns");
+    node.catalog().register(A.toInstance().toBuilder().meta(meta).build()).join();
+
+    reconcileUntil(
+        importer(), 0, scan(true), () -> assertThat(incomplete).containsExactly(Set.of()));
+
+    assertThat(registered()).containsExactly(A.id());
   }
 }

@@ -9,7 +9,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
@@ -59,7 +59,7 @@ class PublicationsTest {
     add(OWN, web("warning").putCheck(Catalogs.check(HealthStatus.WARNING)));
     add(OWN, web("critical").putCheck(Catalogs.check(HealthStatus.CRITICAL)));
     add(OWN, web("draining").drainingUntil(Instant.ofEpochSecond(1)));
-    add(OWN, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
+    add(OWN, web("imported").meta(Map.of(Origin.META, "mdns")));
     add(OWN, web("other").service("db"));
     add(FAR, web("far"));
     assertThat(targets()).containsExactly("warning h.local.");
@@ -88,7 +88,7 @@ class PublicationsTest {
   @Test
   void an_import_does_not_take_the_name_of_a_registered_instance() {
     add(OWN, web("a"));
-    add(OWN, web("a").id("copy").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
+    add(OWN, web("a").id("copy").meta(Map.of(Origin.META, "mdns")));
     assertThat(targets()).containsExactly("a h.local.");
   }
 

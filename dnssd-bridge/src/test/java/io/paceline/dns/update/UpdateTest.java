@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
@@ -18,7 +21,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -300,6 +305,26 @@ class UpdateTest {
     assertThat(server.send(WireExchange.query("h1.rack.dnssd.consul", Type.A)).getRcode())
         .isEqualTo(Rcode.NXDOMAIN);
     assertThat(server.registrations()).hasSize(1);
+  }
+
+  @Test
+  @Promise("D2")
+  void the_meta_of_an_update_gives_another_registration_no_role() throws IOException {
+    ServiceInstance sent = server.registrations().get(0);
+    Map<String, String> meta = new HashMap<>(Origin.unmarked(sent).meta());
+    meta.put(InstanceName.META, "b");
+    ServiceInstance copy =
+        sent.toBuilder()
+            .id("b._web._tcp")
+            .address("10.6.6.6")
+            .taggedAddresses(Map.of("lan_ipv4", HostAndPort.of("10.6.6.6", 80)))
+            .meta(meta)
+            .build();
+
+    server.node.catalog().register(copy).join();
+
+    assertThat(server.query("host", Type.A)).containsExactly("10.0.0.7");
+    assertThat(server.update("delete b._web._tcp")).isEqualTo("REFUSED");
   }
 
   @Test

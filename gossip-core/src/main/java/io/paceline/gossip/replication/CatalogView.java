@@ -5,7 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.Collection;
 import java.util.List;
@@ -143,7 +143,7 @@ final class CatalogView {
     if (instance.externalNode().isPresent()) {
       NodeEntry node = instance.externalNode().get();
       external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
-    } else if (crashedNanos != null && !MirroredInstances.isMirrored(instance)) {
+    } else if (crashedNanos != null && !Origin.Kind.MDNS.marks(instance)) {
       remove(owner.name(), instance);
       incomplete.onCrash(crashedNanos, owner.name(), instance.service());
     } else {

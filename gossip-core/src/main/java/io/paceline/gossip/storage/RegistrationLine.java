@@ -6,6 +6,7 @@ import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
@@ -18,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes a local service as one line of text: its key, its record in wire format, its check
- * definitions, the times of its checks, and its token.
+ * Encodes a local service as one line of text: its key, its origin, its record in wire format, its
+ * check definitions, the times of its checks, and its token.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
@@ -33,6 +34,8 @@ final class RegistrationLine {
     MsgpackWriter out =
         new MsgpackWriter()
             .string(service.key())
+            .string(service.origin().kind().name())
+            .string(service.origin().name())
             .bytes(RecordCodec.encode(service.instance()))
             .arrayHeader(checks.size());
     for (Map<String, String> check : checks) {
@@ -62,9 +65,10 @@ final class RegistrationLine {
     MsgpackReader in = new MsgpackReader(Base64.getDecoder().decode(line));
     try {
       String key = in.string();
+      Origin origin = new Origin(Origin.Kind.valueOf(in.string()), in.string());
       String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
       ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
-      return new StoredService(key, instance, checks(in), times(in), token(in));
+      return new StoredService(key, origin, instance, checks(in), times(in), token(in));
     } catch (WireFormatException e) {
       throw new IllegalArgumentException("not a registration", e);
     }

@@ -13,6 +13,7 @@ import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.testing.Interop;
@@ -47,7 +48,8 @@ final class DataDirectoryTest {
   }
 
   private static StoredService kept(ServiceInstance instance) {
-    return new StoredService(instance.id(), instance, List.of(), Map.of(), Optional.empty());
+    return new StoredService(
+        instance.id(), Origin.JAVA, instance, List.of(), Map.of(), Optional.empty());
   }
 
   private static Collection<StoredService> registrations(DataDirectory directory)
@@ -135,7 +137,12 @@ final class DataDirectoryTest {
     ServiceInstance web = ServiceInstance.builder("web").port(0).node("a").build();
     try (DataDirectory directory = DataDirectory.open(path())) {
       Optional<ServiceToken> token = Optional.of(ServiceToken.of("secret"));
-      directory.writeRegistrations(List.of(new StoredService("web", web, all, times, token)));
+      Origin origin = new Origin(Origin.Kind.HTTP, "deployer");
+      directory.writeRegistrations(
+          List.of(new StoredService("web", origin, web, all, times, token)));
+      assertThat(registrations(directory))
+          .extracting(StoredService::origin)
+          .containsExactly(origin);
       assertThat(registrations(directory)).extracting(StoredService::token).containsExactly(token);
       assertThat(registrations(directory)).extracting(StoredService::times).containsExactly(times);
       List<HealthCheck> read = registrations(directory).iterator().next().checks();

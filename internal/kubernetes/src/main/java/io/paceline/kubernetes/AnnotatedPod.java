@@ -5,6 +5,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.validation.Names;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ record AnnotatedPod(
 
   /** The id of a pod's instance. */
   static String id(String namespace, String name) {
-    return KubernetesPods.ID_PREFIX + namespace + ":" + name;
+    return "pod:" + namespace + ":" + name;
   }
 
   String id() {
@@ -69,12 +70,10 @@ record AnnotatedPod(
   /**
    * The instance that this pod should have in the registry, if any.
    *
-   * @param present the one that is registered under its id
+   * @param own the one that was registered for this pod, and not for a former one of its name
    * @throws IllegalArgumentException if the pod's name is too long for an id
    */
-  Optional<ServiceInstance> instance(Optional<ServiceInstance> present) {
-    Optional<ServiceInstance> own =
-        present.filter(old -> uid.equals(old.meta().get(KubernetesPods.UID_META)));
+  Optional<ServiceInstance> instance(Optional<ServiceInstance> own) {
     // A pod that was deleted while its node was down may look ready, at a reused address.
     if (addresses.isEmpty() || (terminatesAt.isPresent() && own.isEmpty())) {
       return Optional.empty();
@@ -82,7 +81,10 @@ record AnnotatedPod(
     return described.or(() -> own).map(description -> withState(description, own));
   }
 
-  /** Keeps what an operator has added to the instance: a drain, maintenance, further checks. */
+  /**
+   * Keeps what an operator has added to the instance: a drain, maintenance, further checks. An
+   * instance of another service starts without those.
+   */
   private ServiceInstance withState(ServiceInstance description, Optional<ServiceInstance> own) {
     Map<String, HostAndPort> tagged = new TreeMap<>();
     for (String address : addresses) {
@@ -90,7 +92,10 @@ record AnnotatedPod(
       tagged.put(tag, HostAndPort.of(address, description.port()));
     }
     ServiceInstance.Builder instance =
-        own.orElse(description).toBuilder()
+        own
+            .filter(old -> Names.equal(old.service(), description.service()))
+            .orElse(description)
+            .toBuilder()
             .service(description.service())
             .id(id())
             .port(description.port())
@@ -101,13 +106,7 @@ record AnnotatedPod(
             .taggedAddresses(tagged)
             .meta(
                 new TreeMap<>(
-                    Map.of(
-                        "k8s-namespace",
-                        namespace,
-                        "pod-name",
-                        name,
-                        KubernetesPods.UID_META,
-                        uid)))
+                    Map.of("k8s-namespace", namespace, "pod-name", name, "k8s-pod-uid", uid)))
             .putCheck(
                 CheckReport.builder(CHECK, ready ? HealthStatus.PASSING : HealthStatus.CRITICAL)
                     .name("Kubernetes readiness")

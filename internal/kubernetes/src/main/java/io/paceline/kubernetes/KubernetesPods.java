@@ -32,15 +32,6 @@ import org.slf4j.LoggerFactory;
  * peers. Thread-safe.
  */
 public final class KubernetesPods implements AutoCloseable {
-  /** The key in an instance's meta with its pod's uid. Its use loads no class. */
-  public static final String UID_META = "k8s-pod-uid";
-
-  /**
-   * Begins the id of a pod's instance. The meta alone does not identify one: an application may use
-   * the same key. Its use loads no class.
-   */
-  public static final String ID_PREFIX = "pod:";
-
   private static final Logger log = LoggerFactory.getLogger(KubernetesPods.class);
 
   /** A pass follows each change of a pod at once. This one notices time and the registry. */

@@ -1,9 +1,11 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
@@ -42,7 +44,7 @@ final class PodReconciler {
 
   private record Refusal(AnnotatedPod pod, String message, long retryAtNanos) {}
 
-  private final ServiceRegistry registry;
+  private final OriginRegistry registry;
   private final BiPredicate<String, String> allows;
   private final Duration retry;
   private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
@@ -50,17 +52,14 @@ final class PodReconciler {
 
   /** {@code allows} says whether a namespace may register a service. */
   PodReconciler(ServiceRegistry registry, BiPredicate<String, String> allows, Duration retry) {
-    this.registry = registry;
+    this.registry = new OriginRegistry(registry, Origin.Kind.POD);
     this.allows = allows;
     this.retry = retry;
   }
 
   /** The registry's instances of pods. Any thread may call it. */
   List<ServiceInstance> instances() {
-    return registry.registrations().stream()
-        .filter(instance -> instance.id().startsWith(KubernetesPods.ID_PREFIX))
-        .filter(instance -> instance.meta().containsKey(KubernetesPods.UID_META))
-        .toList();
+    return registry.instances();
   }
 
   /** Deregisters instances of pods; returns the services for which that failed. */
@@ -86,8 +85,7 @@ final class PodReconciler {
     for (AnnotatedPod pod : pods) {
       pod.invalid().ifPresent(why -> problems.add(PodProblem.of(pod, PodProblem.INVALID, why)));
       try {
-        Optional<ServiceInstance> present =
-            registry.service(pod.id()).map(RegisteredService::instance);
+        Optional<ServiceInstance> present = own(pod, registry.service(pod.id()));
         Optional<ServiceInstance> instance = pod.instance(present);
         if (instance.isPresent() && !refusals.containsKey(pod.id())) {
           requireAllowed(pod, instance.get());
@@ -123,7 +121,9 @@ final class PodReconciler {
   /** One change for each pod, so that a refusal concerns no other. Returns the failed services. */
   private List<String> register(Map<AnnotatedPod, ServiceInstance> changed) {
     Map<AnnotatedPod, CompletableFuture<?>> changes = new HashMap<>();
-    changed.keySet().forEach(pod -> changes.put(pod, registry.change(draft -> put(draft, pod))));
+    changed
+        .keySet()
+        .forEach(pod -> changes.put(pod, registry.change(pod.uid(), draft -> put(draft, pod))));
     List<String> failed = new ArrayList<>();
     changed.forEach(
         (pod, instance) -> {
@@ -138,12 +138,18 @@ final class PodReconciler {
   }
 
   /** Derives the instance again within the change, so that a concurrent drain is not undone. */
-  private static boolean put(RegistryDraft draft, AnnotatedPod pod) {
-    Optional<RegisteredService> present = draft.service(pod.id());
-    Optional<ServiceInstance> instance = pod.instance(present.map(RegisteredService::instance));
+  private boolean put(RegistryDraft draft, AnnotatedPod pod) {
+    Optional<ServiceInstance> instance = pod.instance(own(pod, draft.service(pod.id())));
     instance.ifPresent(
-        wanted -> draft.register(wanted, present.map(RegisteredService::checks).orElse(List.of())));
+        wanted ->
+            draft.register(
+                wanted,
+                draft.predecessor(wanted).map(RegisteredService::checks).orElse(List.of())));
     return instance.isPresent();
+  }
+
+  private Optional<ServiceInstance> own(AnnotatedPod pod, Optional<RegisteredService> present) {
+    return present.filter(one -> registry.owns(pod.uid(), one)).map(RegisteredService::instance);
   }
 
   private Optional<Throwable> failure(String id, CompletableFuture<?> change) {

@@ -3,6 +3,7 @@ package io.paceline.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -69,15 +70,16 @@ class PodReconcilerTest {
 
   @Test
   void removes_the_instances_of_missing_pods_and_no_others() {
-    Map<String, String> meta = Map.of(KubernetesPods.UID_META, "of-another-cluster");
+    Map<String, String> meta = Map.of("k8s-pod-uid", "of-another-cluster");
     registry
-        .register(ServiceInstance.builder("web").id("by-hand").port(80).meta(meta).build())
+        .register(
+            ServiceInstance.builder("web").id("pod:default:by-hand").port(80).meta(meta).build())
         .join();
     reconcile(web, new TestPod("web-2", "web"));
 
     reconcile(web);
 
-    assertThat(ids()).containsExactlyInAnyOrder("by-hand", "pod:default:web-1");
+    assertThat(ids()).containsExactlyInAnyOrder("pod:default:by-hand", "pod:default:web-1");
   }
 
   @Test
@@ -100,6 +102,26 @@ class PodReconcilerTest {
     assertThat(instance.address()).contains("10.0.0.1");
     assertThat(instance.drainingUntil()).isPresent();
     assertThat(instance.health()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void maintenance_ends_when_a_pod_is_replaced_or_joins_another_service() {
+    for (TestPod next :
+        List.of(
+            new TestPod("web-1", "web").metadata("uid", "next"), new TestPod("web-1", "web2"))) {
+      reconcile(web);
+      registry
+          .change(
+              draft -> {
+                draft.beginMaintenance("pod:default:web-1", "");
+                return null;
+              })
+          .join();
+
+      reconcile(next);
+
+      assertThat(registry.registrations().get(0).checks()).noneMatch(CheckReport::isMaintenance);
+    }
   }
 
   @Test

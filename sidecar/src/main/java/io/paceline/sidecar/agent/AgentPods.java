@@ -1,7 +1,8 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.kubernetes.KubernetesPods;
@@ -32,12 +33,8 @@ final class AgentPods implements AutoCloseable {
               Futures.logFailure(paceline.node().setIncompleteServices("kubernetes", services)));
       return;
     }
-    for (ServiceInstance instance : paceline.registry().registrations()) {
-      if (instance.id().startsWith(KubernetesPods.ID_PREFIX)
-          && instance.meta().containsKey(KubernetesPods.UID_META)) {
-        Futures.logFailure(paceline.registry().deregister(instance.id()));
-      }
-    }
+    Futures.logFailure(
+        new OriginRegistry(paceline.registry(), Origin.Kind.POD).deregisterRestored());
   }
 
   List<Metric> metrics() {

@@ -1,6 +1,9 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
@@ -24,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Syncs the agent's registrations with the definition files in a directory. Each reload compares
  * the definitions with the registry, so it also restores a service or check that was deregistered
- * or changed meanwhile. Only the IDs are remembered, to deregister what is no longer defined.
- * Services and checks that were registered over HTTP are unaffected.
+ * or changed meanwhile. The registry knows which services came from files. The IDs of their checks
+ * are remembered here, because a client may add a check to such a service, which a reload must
+ * keep.
  *
  * <p>The directory is read on {@link #reload} and polled every {@value #POLL_SECONDS} s, which
  * works on every file system. All work runs on one dedicated thread.
@@ -37,14 +41,12 @@ final class DefinedServices implements AutoCloseable {
   private static final long RETRY_SECONDS = 30;
 
   private final ServiceDirectory directory;
-  private final ServiceRegistry registry;
-  private final Optional<StoredNames> storedServiceIds;
+  private final OriginRegistry registry;
   private final Optional<StoredNames> storedCheckIds;
   private final ScheduledExecutorService thread =
       new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
-  private Set<String> serviceIds = Set.of(); // of the services that came from files
   private Set<String> checkIds = Set.of(); // of the registered checks that came from files
   private String seen = "";
   private boolean failed;
@@ -53,9 +55,7 @@ final class DefinedServices implements AutoCloseable {
   private DefinedServices(
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
     this.directory = directory;
-    this.registry = registry;
-    this.storedServiceIds =
-        dataDirectory.map(data -> new StoredNames(data.resolve("service-files")));
+    this.registry = new OriginRegistry(registry, Origin.Kind.FILE);
     this.storedCheckIds =
         dataDirectory.map(data -> new StoredNames(data.resolve("service-file-checks")));
   }
@@ -63,7 +63,7 @@ final class DefinedServices implements AutoCloseable {
   /**
    * Registers the defined services.
    *
-   * @param dataDirectory stores the IDs, so that services and checks are deregistered if their
+   * @param dataDirectory stores the IDs of the checks, so that a check is deregistered if its
    *     definition is deleted while the agent is stopped
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
@@ -73,7 +73,6 @@ final class DefinedServices implements AutoCloseable {
     services.retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
     services.seen = directory.fingerprint();
     Map<String, Registration> defined = directory.read();
-    services.serviceIds = services.storedServiceIds.flatMap(StoredNames::read).orElse(Set.of());
     services.checkIds = services.storedCheckIds.flatMap(StoredNames::read).orElse(Set.of());
     services.thread.execute(() -> services.apply(defined));
     services.thread.scheduleWithFixedDelay(
@@ -112,15 +111,12 @@ final class DefinedServices implements AutoCloseable {
   }
 
   private void apply(Map<String, Registration> defined) {
-    Set<String> removed = new LinkedHashSet<>(serviceIds);
-    removed.removeAll(defined.keySet());
     failed = false;
-    removed.removeIf(this::deregister);
+    registry.instances().stream()
+        .map(ServiceInstance::id)
+        .filter(id -> !defined.containsKey(id))
+        .forEach(id -> await("deregister", id, registry.deregister(id)));
     defined.forEach(this::register);
-    Set<String> known = new LinkedHashSet<>(removed);
-    known.addAll(defined.keySet());
-    serviceIds = known;
-    storedServiceIds.ifPresent(names -> names.write(known));
     rememberChecks(defined.values());
   }
 
@@ -140,23 +136,17 @@ final class DefinedServices implements AutoCloseable {
               wanted.reconcile(draft, fromFile);
               return null;
             });
-    done("register", id, change);
+    await("register", id, change);
   }
 
-  private boolean deregister(String id) {
-    return done("deregister", id, registry.deregister(id));
-  }
-
-  private boolean done(String what, String id, CompletableFuture<?> change) {
+  private void await(String what, String id, CompletableFuture<?> change) {
     try {
       change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS).join();
       log.debug("{} {} to match the service files", what, id);
-      return true;
     } catch (RuntimeException e) {
       failed = true;
       Throwable cause = Futures.unwrap(e);
       log.error("could not {} {}; retrying in {} s: {}", what, id, RETRY_SECONDS, cause.toString());
-      return false;
     }
   }
 

@@ -38,7 +38,8 @@ final class TokengenCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "name that identifies the token in the agent's log")
+      description =
+          "name that identifies the token; repeat a name to give its token another secret")
   private String name = "";
 
   @Parameters(
@@ -66,17 +67,12 @@ final class TokengenCommand implements Callable<Integer> {
   }
 
   /** Appending keeps the file's owner and mode, so that the agent's user can still read it. */
-  private void append(String line) throws IOException, CommandFailure {
+  private void append(String line) throws IOException {
     String old = Files.exists(file) ? Files.readString(file) : "";
-    if (HttpTokens.parse(old).hasName(name)) {
-      throw failure("it has a token named " + name + ": use another name, or remove that line");
-    }
+    String added = old.isEmpty() || old.endsWith("\n") ? line : "\n" + line;
+    HttpTokens.parse(old + added); // the agent must accept the file afterwards
     Files.writeString(
-        file,
-        old.isEmpty() || old.endsWith("\n") ? line : "\n" + line,
-        StandardCharsets.UTF_8,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
+        file, added, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   private CommandFailure failure(String reason) {

@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -61,7 +62,14 @@ class DefinedServicesTest {
   @Test
   void a_reload_restores_a_changed_port_and_a_removed_check_and_keeps_other_checks() {
     HealthCheck other = HealthCheck.ttl(Duration.ofHours(1)).id("other").build();
-    registry.register(ServiceInstance.builder("web").port(81).build(), List.of(other)).join();
+    registry
+        .change(
+            draft -> {
+              draft.update("web", old -> old.toBuilder().port(81).build());
+              draft.putCheck("web", other);
+              return draft.removeCheck("web", "up");
+            })
+        .join();
     reload();
     assertThat(registry.registrations()).extracting(ServiceInstance::port).containsExactly(80);
     assertThat(registry.checks()).containsOnlyKeys("up", "other");
@@ -75,5 +83,43 @@ class DefinedServicesTest {
         .extracting(RegisteredCheck::check)
         .singleElement()
         .isSameAs(running);
+  }
+
+  @Test
+  void maintenance_of_a_files_service_outlasts_a_change_of_the_file() throws IOException {
+    registry
+        .change(
+            draft -> {
+              draft.beginMaintenance("web", "");
+              return null;
+            })
+        .join();
+    Files.writeString(files.resolve("web.yaml"), "{service: {name: web, port: 81}}");
+
+    reload();
+
+    ServiceInstance web = registry.registrations().get(0);
+    assertThat(web.port()).isEqualTo(81);
+    assertThat(web.checks()).singleElement().matches(CheckReport::isMaintenance);
+  }
+
+  @Test
+  void a_file_inherits_no_check_from_another_registration_of_its_id() {
+    HealthCheck planted = HealthCheck.ttl(Duration.ofHours(1)).id("planted").build();
+    registry.register(ServiceInstance.builder("web").port(81).build(), List.of(planted)).join();
+
+    reload();
+
+    assertThat(registry.checks()).containsOnlyKeys("up");
+  }
+
+  @Test
+  void deleting_a_file_does_not_remove_another_registration_of_its_id() throws IOException {
+    registry.register(ServiceInstance.builder("web").port(81).build()).join();
+    Files.delete(files.resolve("web.yaml"));
+
+    reload();
+
+    assertThat(registry.registrations()).extracting(ServiceInstance::port).containsExactly(81);
   }
 }

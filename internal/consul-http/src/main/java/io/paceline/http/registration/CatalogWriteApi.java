@@ -100,7 +100,7 @@ public final class CatalogWriteApi {
   private void registerLocally(RegistryDraft draft, Request request) {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
-      Optional<RegisteredService> old = draft.service(service.id());
+      Optional<RegisteredService> old = draft.predecessor(service);
       List<CheckReport> results = old.map(known -> known.instance().checks()).orElse(List.of());
       draft.register(
           service.toBuilder().checks(results).build(),
@@ -258,7 +258,7 @@ public final class CatalogWriteApi {
     }
   }
 
-  /** The record gets the checks of its node, and those of the record that it replaces. */
+  /** The record gets the checks of its node, and those of the record that it continues. */
   private static void add(
       RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
     if (draft
@@ -267,10 +267,11 @@ public final class CatalogWriteApi {
         .isPresent()) {
       throw new HttpProblem(409, "the ID \"" + record.id() + "\" is already used on another node");
     }
+    boolean continues = draft.predecessor(record).isPresent();
     ServiceInstance checked = record;
     for (ServiceInstance other : known) {
       for (CheckReport check : other.checks()) {
-        if (other.id().equals(record.id()) || check.isNodeCheck()) {
+        if ((continues && other.id().equals(record.id())) || check.isNodeCheck()) {
           checked = checked.toBuilder().putCheck(check).build();
         }
       }

@@ -53,13 +53,14 @@ public record Registration(
   }
 
   /**
-   * Registers the service. As in Consul, existing checks that are not listed here are kept.
+   * Registers the service. As in Consul, checks of its {@linkplain RegistryDraft#predecessor
+   * predecessor} that are not listed here are kept.
    *
    * @param replaced which of those checks to remove instead, by ID
    */
   public void applyTo(RegistryDraft draft, Predicate<String> replaced) {
     List<HealthCheck> all = new ArrayList<>();
-    draft.service(instance.id()).ifPresent(before -> all.addAll(before.checks()));
+    draft.predecessor(instance).ifPresent(before -> all.addAll(before.checks()));
     all.removeIf(old -> replaced.test(old.id()) || checkIds().anyMatch(old.id()::equals));
     for (HealthCheck check : checks) {
       requireOwnId(draft, RegisteredCheck.of(instance.id(), check));
@@ -76,11 +77,7 @@ public record Registration(
    * @param replaced as for {@link #applyTo}
    */
   public void reconcile(RegistryDraft draft, Predicate<String> replaced) {
-    draft
-        .service(instance.id())
-        .map(this::keepingWhatMatches)
-        .orElse(this)
-        .applyTo(draft, replaced);
+    draft.predecessor(instance).map(this::keepingWhatMatches).orElse(this).applyTo(draft, replaced);
   }
 
   private Registration keepingWhatMatches(RegisteredService present) {

@@ -2,6 +2,7 @@ package io.paceline.http.registration;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -11,6 +12,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeRecord;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCall;
 import java.time.Duration;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * The registry as the client of one request may change it: only the services that its rights cover,
  * and a node only if they cover all. Consul's ACLs may restrict it further. Handlers change the
- * registry in no other way.
+ * registry in no other way. What the client registers has its token as the {@link Origin}.
  *
  * <p>Each record is checked inside the change that writes it, so an ID cannot get another owner in
  * between. A refusal fails the whole change with 403.
@@ -52,13 +54,16 @@ public final class ScopedRegistry {
 
   /** See {@link ServiceRegistry#change}. The audit log gets the records that it writes. */
   public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
-    return registry.change(
-        draft -> {
-          ScopedDraft scoped = new ScopedDraft(draft);
-          T result = change.apply(scoped);
-          call.caller().changes(String.join(", ", scoped.written));
-          return result;
-        });
+    String token = call.caller().identity().tokenName().orElse("");
+    return new OriginRegistry(registry, Origin.Kind.HTTP)
+        .change(
+            token,
+            draft -> {
+              ScopedDraft scoped = new ScopedDraft(draft);
+              T result = change.apply(scoped);
+              call.caller().changes(String.join(", ", scoped.written));
+              return result;
+            });
   }
 
   /** See {@link ServiceRegistry#report}. The audit log gets it only if the status changes. */
@@ -111,6 +116,11 @@ public final class ScopedRegistry {
     @Override
     public Optional<RegisteredService> service(String id) {
       return draft.service(id);
+    }
+
+    @Override
+    public Optional<RegisteredService> predecessor(ServiceInstance instance) {
+      return draft.predecessor(instance);
     }
 
     @Override

@@ -8,12 +8,10 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -22,7 +20,8 @@ import java.util.regex.Pattern;
  *
  * <pre>web sha256:9f86d081884c7d65... read,register:web</pre>
  *
- * <p>Immutable.
+ * <p>Lines with the same name and rights are one token with several secrets. So a secret can be
+ * replaced while the registrations of the token keep their origin. Immutable.
  */
 public final class HttpTokens {
   /*
@@ -57,13 +56,13 @@ public final class HttpTokens {
    */
   public static HttpTokens parse(String text) {
     Map<String, Identity> byHash = new HashMap<>();
-    Set<String> names = new HashSet<>();
+    Map<String, Identity> byName = new HashMap<>();
     List<String> lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).replaceFirst("#.*", "").strip();
       try {
         if (!line.isEmpty()) {
-          add(line.split("\\s+", -1), byHash, names);
+          add(line.split("\\s+", -1), byHash, byName);
         }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
@@ -72,14 +71,18 @@ public final class HttpTokens {
     return new HttpTokens(byHash);
   }
 
-  private static void add(String[] fields, Map<String, Identity> byHash, Set<String> names) {
+  private static void add(
+      String[] fields, Map<String, Identity> byHash, Map<String, Identity> byName) {
     if (fields.length != 3 || !HASH.matcher(fields[1]).matches()) {
       throw new IllegalArgumentException(
           "expected NAME sha256:HASH RIGHTS, as 'paceline tokengen' writes it");
     }
     Identity identity = Identity.ofToken(validName(fields[0]), Rights.parse(fields[2]));
-    if (!names.add(fields[0]) || byHash.put(fields[1], identity) != null) {
-      throw new IllegalArgumentException("a token in an earlier line has the same name or hash");
+    if (!byName.computeIfAbsent(fields[0], name -> identity).equals(identity)) {
+      throw new IllegalArgumentException("an earlier line has the same name with other rights");
+    }
+    if (byHash.put(fields[1], identity) != null) {
+      throw new IllegalArgumentException("an earlier line has the same hash");
     }
   }
 
@@ -105,11 +108,6 @@ public final class HttpTokens {
    */
   public static String line(String name, String secret, Rights rights) {
     return validName(name) + " " + hash(secret) + " " + rights + "\n";
-  }
-
-  /** Whether a token of this name is listed. */
-  public boolean hasName(String name) {
-    return byHash.values().stream().anyMatch(token -> token.tokenName().equals(Optional.of(name)));
   }
 
   /** The token with this secret. */

@@ -2,6 +2,7 @@ package io.paceline.http.registration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
@@ -103,6 +104,55 @@ class ScopedRegistryTest {
     assertThat(web.audited)
         .hasSameSizeAs(FOREIGN_CHANGES)
         .allMatch(line -> line.startsWith("lacks the right register:"));
+  }
+
+  @Test
+  @Promise("T4")
+  void a_token_leaves_no_check_or_maintenance_on_the_next_service_with_its_id() {
+    for (String request :
+        List.of(
+            "agent/service/register {'Name': 'cache', 'ID': 'x'}",
+            "catalog/register {'Node': 'a', 'Service': {'Service': 'cache', 'ID': 'x'}}")) {
+      ok(web, "agent/service/register {'Name': 'web', 'ID': 'x', 'Check': {'TTL': '1h'}}");
+      ok(web, "agent/service/maintenance/x?enable=true {}");
+
+      ok(operator, request);
+
+      assertThat(checksOf("x")).as(request).isEmpty();
+      ok(operator, "agent/service/deregister/x {}");
+    }
+  }
+
+  @Test
+  @Promise("T4")
+  void a_token_leaves_no_check_on_the_next_external_service_with_its_id() {
+    ok(
+        web,
+        "catalog/register {"
+            + RDS
+            + ", 'Service': {'Service': 'web', 'ID': 'x'}, 'Check': {'Name': 'c', 'ServiceID':"
+            + " 'x'}}");
+
+    ok(operator, "catalog/register {" + RDS + ", 'Service': {'Service': 'cache', 'ID': 'x'}}");
+
+    assertThat(checksOf("rds/x")).containsExactly("ping");
+  }
+
+  @Test
+  void an_operators_maintenance_lasts_while_the_same_token_registers_again() {
+    ok(web, "agent/service/register {'Name': 'web', 'ID': 'x'}");
+    ok(operator, "agent/service/maintenance/x?enable=true {}");
+
+    ok(web, "agent/service/register {'Name': 'web', 'ID': 'x', 'Port': 81}");
+
+    assertThat(checksOf("x")).containsExactly("_service_maintenance:x");
+  }
+
+  /** Without the copies of the agent's node check. */
+  private List<String> checksOf(String id) {
+    return agent.registry().service(id).orElseThrow().instance().checks().stream()
+        .map(CheckReport::id)
+        .toList();
   }
 
   @Test

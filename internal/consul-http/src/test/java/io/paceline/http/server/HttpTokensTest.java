@@ -22,6 +22,17 @@ class HttpTokensTest {
   }
 
   @Test
+  void a_token_may_have_a_second_secret_with_the_same_rights() {
+    Rights rights = Rights.parse("register:web");
+
+    HttpTokens tokens =
+        HttpTokens.parse(
+            HttpTokens.line("web", "old", rights) + HttpTokens.line("web", "new", rights));
+
+    assertThat(tokens.identify("new")).isPresent().isEqualTo(tokens.identify("old"));
+  }
+
+  @Test
   void an_invalid_line_is_named_but_not_shown() {
     String first = "web " + HASH + " read\n";
     for (String second :

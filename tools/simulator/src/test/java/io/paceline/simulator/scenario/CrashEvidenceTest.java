@@ -11,7 +11,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -93,10 +93,7 @@ final class CrashEvidenceTest {
     Stream.of(
             ServiceInstance.builder("web").port(0).node("n1"),
             ServiceInstance.builder("db").port(0).externalNode(external),
-            ServiceInstance.builder("printer")
-                .port(0)
-                .node("n1")
-                .meta(Map.of(MirroredInstances.SOURCE_KEY, "mdns")))
+            ServiceInstance.builder("printer").port(0).node("n1").meta(Map.of(Origin.META, "mdns")))
         .forEach(instance -> owner.command(new Command.Register(instance.port(80).build())));
     simulation.run(ofSeconds(3));
     owner.crash(true);

@@ -1,0 +1,87 @@
+package io.paceline.catalog.snapshot;
+
+import io.paceline.catalog.ServiceInstance;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a registration has reached its member (ADR 120). Only the member sets it. It stays in the
+ * member's registry and data directory.
+ *
+ * <p>Other members must know two kinds, so an instance of those carries the meta key {@value
+ * #META}. The registry sets that key, and rejects it from any caller.
+ *
+ * @param name the name of an HTTP token, or the UID of a pod; empty for all others
+ */
+public record Origin(Kind kind, String name) {
+  /** The reserved key in an instance's meta. */
+  public static final String META = "paceline-origin";
+
+  /** The origin of whatever a caller of the Java API registers. */
+  public static final Origin JAVA = new Origin(Kind.JAVA, "");
+
+  /** The ways into a registry. Data directories store the names of the constants. */
+  public enum Kind {
+    JAVA(null),
+    HTTP(null),
+    FILE(null),
+    POD(null),
+    /** Every member serves the records of such an instance as they were sent. */
+    DNS_UPDATE("dns-update"),
+    /** Such an instance is a copy. It runs on another host, so it outlives its member. */
+    MDNS("mdns");
+
+    private final @Nullable String mark;
+
+    Kind(@Nullable String mark) {
+      this.mark = mark;
+    }
+
+    /** Whether an instance in any catalog is marked as one of this kind. */
+    public boolean marks(ServiceInstance instance) {
+      return mark != null && mark.equals(instance.meta().get(META));
+    }
+
+    /**
+     * Returns the instance with the mark of this kind, if the kind has one.
+     *
+     * @throws IllegalArgumentException if the instance claims another origin
+     */
+    public ServiceInstance mark(ServiceInstance instance) {
+      if (instance.meta().containsKey(META) && !marks(instance)) {
+        throw new IllegalArgumentException(
+            "the meta key \"" + META + "\" is reserved: only Paceline sets it");
+      }
+      if (mark == null || marks(instance)) {
+        return instance;
+      }
+      Map<String, String> meta = new LinkedHashMap<>(instance.meta());
+      meta.put(META, mark);
+      return instance.toBuilder().meta(meta).build();
+    }
+  }
+
+  /** Returns the instance without its mark, for a source in which any client could write one. */
+  public static ServiceInstance unmarked(ServiceInstance instance) {
+    if (!instance.meta().containsKey(META)) {
+      return instance;
+    }
+    Map<String, String> meta = new LinkedHashMap<>(instance.meta());
+    meta.remove(META);
+    return instance.toBuilder().meta(meta).build();
+  }
+
+  /** Returns the origin as the log names it. */
+  @Override
+  public String toString() {
+    return switch (kind) {
+      case JAVA -> "the Java API";
+      case HTTP -> name.isEmpty() ? "HTTP without a token" : "HTTP with token " + name;
+      case FILE -> "a service file";
+      case POD -> "pod " + name;
+      case DNS_UPDATE -> "DNS UPDATE";
+      case MDNS -> "multicast DNS";
+    };
+  }
+}
