@@ -43,12 +43,6 @@
           <artifactId>test-support</artifactId>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>org.reactivestreams</groupId>
-          <artifactId>reactive-streams-tck-flow</artifactId>
-          <version>1.0.4</version>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
     </profile>
   </profiles>

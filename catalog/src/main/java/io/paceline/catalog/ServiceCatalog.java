@@ -1,13 +1,10 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -176,25 +173,6 @@ public interface ServiceCatalog {
    */
   default Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watchAll(listener, executor);
-  }
-
-  /**
-   * A watch as a Reactive Streams publisher. Subscribers receive no more than they request; changes
-   * are coalesced for a slow subscriber. The stream never completes. It fails if the executor
-   * rejects a task.
-   *
-   * @param executor delivers the events; must run tasks on another thread
-   */
-  default Flow.Publisher<CatalogEvent> publisher(String service, Executor executor) {
-    requireNonNull(service, "service");
-    requireNonNull(executor, "executor");
-    return subscriber ->
-        new CatalogFlow(this, service, executor, requireNonNull(subscriber, "subscriber")).start();
-  }
-
-  /** Like {@link #publisher(String, Executor)}, on Paceline's shared daemon threads. */
-  default Flow.Publisher<CatalogEvent> publisher(String service) {
-    return publisher(service, SharedThreads.EXECUTOR);
   }
 
   /** Receives the events of a watched service. */

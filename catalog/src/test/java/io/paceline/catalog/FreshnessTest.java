@@ -6,11 +6,7 @@ import io.paceline.catalog.selection.ServiceChooser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
@@ -101,37 +97,6 @@ class FreshnessTest {
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isAbsent()).isTrue();
     catalog.freshness(CUT_OFF);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isUnknown()).isTrue();
-  }
-
-  @Test
-  void a_subscriber_gets_the_full_state_again_when_the_freshness_changes() throws Exception {
-    BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
-    catalog.freshness(STARTING);
-    catalog
-        .publisher("web")
-        .subscribe(
-            new Flow.Subscriber<>() {
-              @Override
-              public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(2);
-              }
-
-              @Override
-              public void onNext(CatalogEvent event) {
-                events.add(event);
-              }
-
-              @Override
-              public void onError(Throwable failure) {}
-
-              @Override
-              public void onComplete() {}
-            });
-    assertThat(events.poll(1, TimeUnit.MINUTES))
-        .isEqualTo(CatalogEvent.Current.of("web", catalog.lookup("web")));
-    catalog.freshness(Freshness.CURRENT);
-    assertThat(events.poll(1, TimeUnit.MINUTES))
-        .isEqualTo(CatalogEvent.Current.of("web", catalog.lookup("web")));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.paceline.examples;
 
-import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
@@ -22,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Flow;
 
 /** The snippets of the catalog guide. */
 public final class CatalogExample {
@@ -91,10 +89,8 @@ public final class CatalogExample {
     passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.port()));
 
     var watch = catalog.watch("billing", event -> System.out.println(event));
-    Flow.Publisher<CatalogEvent> publisher = catalog.publisher("billing");
     // endregion
     watch.close();
-    System.out.println(publisher);
   }
 
   private static void choose(GossipNode node) throws InterruptedException {

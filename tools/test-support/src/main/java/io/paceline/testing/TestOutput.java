@@ -62,7 +62,7 @@ public final class TestOutput implements TestExecutionListener {
 
   /** The run of one top-level class. Its output goes to a file from construction to the end. */
   private static final class ClassRun {
-    /** The Reactive Streams TCK gives reasons of thousands of characters. */
+    /** A long reason for a skipped test would flood the console. */
     private static final int REASON_MAX = 300;
 
     final List<String> skipped = new ArrayList<>();
