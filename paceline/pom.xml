@@ -67,7 +67,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- MemberServiceCatalogTest also reads the members as Consul's clients do. -->
+          <!-- MemberServiceSourceTest also reads the members as Consul's clients do. -->
           <groupId>io.paceline</groupId>
           <artifactId>consul-http</artifactId>
           <scope>test</scope>

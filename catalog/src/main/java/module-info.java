@@ -22,9 +22,16 @@ module io.paceline.catalog {
   exports io.paceline.catalog.eligibility to
       io.paceline.dns,
       io.paceline.http;
-  exports io.paceline.catalog.failover to
+  exports io.paceline.catalog.front to
       io.paceline,
-      io.paceline.gossip;
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.grpc,
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.spring,
+      io.paceline.testkit;
   exports io.paceline.catalog.local to
       io.paceline,
       io.paceline.dns,
@@ -45,11 +52,16 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.kubernetes,
       io.paceline.sidecar,
-      io.paceline.simulator;
-  exports io.paceline.catalog.watch to
+      io.paceline.simulator,
+      io.paceline.testkit;
+  exports io.paceline.catalog.source to
       io.paceline,
       io.paceline.consul,
-      io.paceline.gossip;
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http,
+      io.paceline.spring,
+      io.paceline.testkit;
   exports io.paceline.collect to
       io.paceline.consul,
       io.paceline.dns,

@@ -30,6 +30,8 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.gossip to
       io.paceline;
+  exports io.paceline.consul.merge to
+      io.paceline;
   exports io.paceline.consul.proxy to
       io.paceline.http;
   exports io.paceline.consul.read to

@@ -1,16 +1,18 @@
 package io.paceline;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.MergedCatalog;
 import io.paceline.consul.RegistrySync;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.config.ServiceSource;
+import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.reap.ReaperConfig;
@@ -46,8 +48,9 @@ public final class ConsulIntegration {
 
   private final ConsulServers servers;
   private final RegistrationConfig ownNode;
-  private final Optional<ConsulCatalog> catalog;
-  private final ServiceCatalog shown;
+  private final Optional<ServiceCatalog> catalog;
+  private final Optional<CatalogSource> merged;
+  private final boolean exported;
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
 
   private volatile Optional<AgentlessRegistration> registration = Optional.empty();
@@ -81,32 +84,23 @@ public final class ConsulIntegration {
     servers = parts.add(ConsulServers.of(config.servers()));
     parts.add(ServerDiscovery.start(servers.unwrap(ServerGroup.class)));
     ownNode = describeNode();
+    ((LocalRegistry) members.registry()).addAcknowledger(this::acknowledged);
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
     }
     catalog =
-        config.showsConsul()
-            ? Optional.of(parts.add(ConsulCatalog.start(servers, config.reads())))
-            : Optional.empty();
-    shown =
-        node.map(own -> besideGossip(own, settings.gossip().orElseThrow()))
-            .orElseGet(catalog::orElseThrow);
+        config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
+    merged = settings.gossip().flatMap(this::besideGossip);
+    exported = merged.isPresent() && settings.gossip().orElseThrow().wan().isCandidate();
   }
 
-  private ServiceCatalog besideGossip(GossipNode node, GossipConfig gossip) {
-    ServiceCatalog both =
-        switch (config.source()) {
-          case GOSSIP -> node.catalog();
-          case CONSUL ->
-              parts.add(
-                  MergedCatalog.startWithoutGossipServices(
-                      members, catalog.orElseThrow(), cluster));
-          case BOTH -> merge(catalog.orElseThrow(), gossip);
-        };
-    if (config.showsConsul() && gossip.wan().isCandidate()) {
-      node.wan().exportFrom(both); // it waits until everything is loaded
-    }
-    return both;
+  private Optional<CatalogSource> besideGossip(GossipConfig gossip) {
+    return catalog.map(
+        consul ->
+            parts.add(
+                config.source() == ServiceSource.BOTH
+                    ? merge(consul, gossip)
+                    : MergedSource.startWithoutGossipServices(members, consul, cluster)));
   }
 
   private RegistrationConfig describeNode() {
@@ -119,13 +113,13 @@ public final class ConsulIntegration {
     return own.build();
   }
 
-  private ServiceCatalog merge(ConsulCatalog consul, GossipConfig gossip) {
+  private CatalogSource merge(ServiceCatalog consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
             .dataDirectory()
             .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
             .orElse(ServiceNameStore.NONE);
-    return parts.add(MergedCatalog.start(members, consul, config.shared(), cluster, names));
+    return MergedSource.start(members, consul, config.shared(), cluster, names);
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */
@@ -147,7 +141,7 @@ public final class ConsulIntegration {
   }
 
   /** Waits until the servers have the local services, if this member writes them. */
-  CompletableFuture<Acknowledgements> acknowledged() {
+  private CompletableFuture<Acknowledgements> acknowledged() {
     return sync.filter(running -> !ended)
         .map(RegistrySync::acknowledged)
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
@@ -174,9 +168,14 @@ public final class ConsulIntegration {
     ended = true;
   }
 
-  /** The services of gossip, of Consul or of both. */
-  ServiceCatalog shown() {
-    return shown;
+  /** Returns Consul's services merged with gossip; absent without gossip, or if they are hidden. */
+  Optional<CatalogSource> merged() {
+    return merged;
+  }
+
+  /** Returns whether this member may become a gateway that exports Consul's services. */
+  boolean isExported() {
+    return exported;
   }
 
   /** The configuration that it was started with. */
@@ -190,7 +189,7 @@ public final class ConsulIntegration {
   }
 
   /** Consul's catalog alone; absent if it is not shown. */
-  public Optional<ConsulCatalog> catalog() {
+  public Optional<ServiceCatalog> catalog() {
     return catalog;
   }
 

@@ -7,10 +7,11 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
@@ -40,9 +41,8 @@ import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
 import io.paceline.validation.Arguments;
 import io.paceline.validation.RequiredLibraries;
-import io.paceline.wiring.AcknowledgingRegistry;
 import io.paceline.wiring.LocalServices;
-import io.paceline.wiring.MemberServiceCatalog;
+import io.paceline.wiring.MemberServiceSource;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,8 +98,7 @@ public final class Paceline implements AutoCloseable {
   private final Optional<GossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
-  private final ServiceCatalog catalog;
-  private final ServiceRegistry registry;
+  private final CatalogFront catalog;
   private final OpenRegistrations registrations;
   private final Optional<DnsServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
@@ -127,12 +126,7 @@ public final class Paceline implements AutoCloseable {
       consul =
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
       catalog = shownCatalog();
-      registry =
-          consul
-              .<ServiceRegistry>map(
-                  side -> new AcknowledgingRegistry(cluster.registry(), side::acknowledged))
-              .orElse(cluster.registry());
-      registrations = new OpenRegistrations(registry, catalog::caughtUp);
+      registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp);
       dns =
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -181,20 +175,22 @@ public final class Paceline implements AutoCloseable {
     return parts.add(new LocalServices(self, this::catalog));
   }
 
-  private ServiceCatalog shownCatalog() {
-    Optional<ServiceCatalog> withConsul =
-        consul.filter(side -> side.config().showsConsul()).map(ConsulIntegration::shown);
-    if (withConsul.isEmpty()) {
-      return MemberServiceCatalog.of(node());
+  private CatalogFront shownCatalog() {
+    if (node.isEmpty()) {
+      return CatalogFront.of(consul.flatMap(ConsulIntegration::catalog).orElseThrow());
     }
-    return node.isEmpty()
-        ? withConsul.get()
-        : parts.add(LinkedCatalog.of(withConsul.get(), node().wan()));
+    CatalogSource source =
+        consul.flatMap(ConsulIntegration::merged).orElseGet(() -> new MemberServiceSource(node()));
+    CatalogFront shown = parts.add(CatalogFront.of(node().catalog()).withSource(source));
+    if (consul.filter(ConsulIntegration::isExported).isPresent()) {
+      node().wan().exportFrom(shown); // it waits until everything is loaded
+    }
+    return shown;
   }
 
   private DnsServer startDns(DnsConfig config) throws IOException {
     DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
-    node.ifPresent(member -> own.roundTrips(member.catalog()::roundTrips));
+    node.ifPresent(member -> own.roundTrips(member::roundTrips));
     return servers.add(DnsServer.start(own.build(), catalog, registry()));
   }
 
@@ -278,7 +274,7 @@ public final class Paceline implements AutoCloseable {
   public ServiceChooser.Builder chooser(String service) {
     return ServiceChooser.builder(catalog, service)
         .caller(name())
-        .roundTrips(node.map(member -> member.catalog().roundTrips()).orElse(RoundTrips.UNKNOWN));
+        .roundTrips(node.map(member -> member.roundTrips()).orElse(RoundTrips.UNKNOWN));
   }
 
   /**
@@ -291,7 +287,7 @@ public final class Paceline implements AutoCloseable {
 
   /** The local services and their checks. Gossip, DNS and Consul all follow it. */
   public ServiceRegistry registry() {
-    return registry;
+    return cluster.registry();
   }
 
   /** The name of this member; see {@link Builder#node}. */
@@ -387,7 +383,7 @@ public final class Paceline implements AutoCloseable {
     closeServers();
     if (!leaveTimeout.isZero()) {
       node()
-          .catalog()
+          .registry()
           .drainAll()
           .thenCompose(drained -> SharedThreads.completeAfter(leaveTimeout, node().leave(), null))
           .exceptionally(closedAlready -> null)

@@ -9,10 +9,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.watch.CatalogRelay;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;
@@ -212,7 +213,9 @@ class EntryPointTest {
               duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);
               return CompletableFuture.completedFuture(null);
             };
-        caller.catalog().watchAll(new CatalogRelay(() -> {}, beforeAck));
+        CatalogFront.of(caller.catalog())
+            .source()
+            .subscribe(new SourceListener(() -> {}, beforeAck));
       }
       assertThat(duringDrain).succeedsWithin(PATIENCE);
     }

@@ -7,7 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.watch.CatalogRelay;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -165,15 +166,15 @@ class PacelineTest {
       eventually(() -> !b.catalog().lookup("web").isEmpty());
       CompletableFuture<ServiceView> awaited = new CompletableFuture<>();
       CompletableFuture<Void> delivered = new CompletableFuture<>();
-      // Unlike a plain listener, a relay can tell that it is waited for.
-      CatalogRelay relay =
-          new CatalogRelay(
+      // Unlike a plain listener, a listener of the source can tell that it is waited for.
+      SourceListener listener =
+          new SourceListener(
               () -> {},
               () -> {
                 awaited.complete(b.catalog().lookup("web"));
                 return delivered;
               });
-      b.catalog().watchAll(relay);
+      CatalogFront.of(b.catalog()).source().subscribe(listener);
 
       CompletableFuture<?> drain = a.registry().drainAll();
       CompletableFuture.anyOf(awaited, drain).join();

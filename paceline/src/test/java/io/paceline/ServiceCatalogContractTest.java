@@ -1,43 +1,57 @@
 package io.paceline;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog.ServiceListener;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.consul.ConsulCatalog;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Allocation;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of {@link ServiceCatalog}, for each implementation that a user can get. */
+/**
+ * Runs every method of {@link ServiceCatalog} against every configuration of {@link Paceline}. Each
+ * configuration is started once, and each test uses a service of its own, which no other call has
+ * requested.
+ */
 final class ServiceCatalogContractTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private static final ConsulCatalogConfig SHORT_IDLE =
@@ -59,195 +73,342 @@ final class ServiceCatalogContractTest {
     }
   }
 
-  private static GossipConfig gossip() {
-    return GossipConfig.local("a").bind("127.0.0.1", 0).build();
-  }
-
   private static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).until(condition);
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
+  /** A place where instances are registered. Each instance has its ID as its only tag. */
+  private interface Owner {
+    void register(String service, String id) throws IOException;
+
+    void deregister(String service, String id) throws IOException;
+  }
+
+  private record Member(Paceline paceline) implements Owner {
+    @Override
+    public void register(String service, String id) {
+      paceline.register(
+          ServiceInstance.builder(service).id(service + id).tags(id).port(80).build());
+    }
+
+    @Override
+    public void deregister(String service, String id) {
+      paceline.registry().deregister(service + id).join();
+    }
+  }
+
+  private record ConsulServer(ConsulProcess server) implements Owner {
+    @Override
+    public void register(String service, String id) throws IOException {
+      String node =
+          """
+          {"Node":"%1$s%2$s","Address":"10.0.0.1","Service":{"Service":"%1$s","Tags":["%2$s"]}}
+          """;
+      server.put("/v1/catalog/register", node.formatted(service, id));
+    }
+
+    @Override
+    public void deregister(String service, String id) throws IOException {
+      server.put("/v1/catalog/deregister", "{\"Node\":\"%s%s\"}".formatted(service, id));
+    }
+  }
+
+  /** A registration returns when the reader knows that the linked datacenter has the service. */
+  private record LinkedMember(Member member, ServiceCatalog reader) implements Owner {
+    @Override
+    public void register(String service, String id) {
+      member.register(service, id);
+      eventually(() -> reader.snapshot().remotes().get(0).mayHave(service));
+    }
+
+    @Override
+    public void deregister(String service, String id) {
+      member.deregister(service, id);
+    }
+  }
+
+  /**
+   * A running configuration.
+   *
+   * @param owner registers in the source that is under test
+   * @param localOwner registers in the catalog's own datacenter
+   */
+  private record Setup(ServiceCatalog catalog, Owner owner, Owner localOwner) {
+    Setup(ServiceCatalog catalog, Owner owner) {
+      this(catalog, owner, owner);
+    }
+  }
+
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   abstract static class Contract {
-    final Parts parts = new Parts();
-    final String name = "service-" + NAMES.incrementAndGet();
-    ServiceCatalog catalog;
+    private final Parts parts = new Parts();
+    private Setup setup;
+    private ServiceCatalog catalog;
+    private String service;
 
-    abstract ServiceCatalog start() throws IOException;
+    abstract Setup start() throws IOException;
 
-    /** Adds the only instance of a service to the catalog's source. */
-    abstract void register(String service) throws IOException;
+    Paceline start(Paceline.Builder builder) throws IOException {
+      return parts.add(builder.start());
+    }
 
-    abstract void deregister(String service) throws IOException;
+    /** Starts the given member as a gateway, and a second datacenter that owns the services. */
+    Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
+        throws IOException {
+      Paceline far = start(gossip().dc("far").wanBind("127.0.0.1:0").wanExport("*"));
+      String address = "127.0.0.1:" + far.node().wan().address().orElseThrow().getPort();
+      Paceline near = start(reader.wanBind("127.0.0.1:0").wanJoin(address));
+      ServiceCatalog linked = near.catalog();
+      eventually(
+          () -> linked.snapshot().remote("far").filter(dc -> !dc.mayHave("none")).isPresent());
+      return new Setup(linked, new LinkedMember(new Member(far), linked), localOwner.apply(near));
+    }
+
+    @BeforeAll
+    void startOnce() throws IOException {
+      setup = start();
+      catalog = setup.catalog();
+      assertThat(catalog.ready()).succeedsWithin(TIMEOUT);
+    }
 
     @BeforeEach
-    void startCatalog() throws IOException {
-      catalog = start();
-      assertThat(catalog.ready()).succeedsWithin(PATIENCE);
+    void chooseService() {
+      service = "service-" + NAMES.incrementAndGet();
     }
 
-    @AfterEach
-    void stopCatalog() {
+    @AfterAll
+    void a_closed_catalog_rejects_lookups() {
       parts.close();
+      assertThatIllegalStateException().isThrownBy(() -> catalog.lookup("web"));
+      assertThatIllegalStateException().isThrownBy(() -> catalog.load("web"));
     }
 
-    @Test
-    void lookup_finds_a_service_in_any_letter_case_and_never_denies_it() throws IOException {
-      register(name);
+    static Stream<String> methods() {
+      return Stream.of(ServiceCatalog.class.getMethods()).map(Contract::signature).sorted();
+    }
+
+    private static String signature(Method method) {
+      return Stream.of(method.getParameterTypes())
+          .map(Class::getSimpleName)
+          .collect(joining(", ", method.getName() + "(", ")"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("methods")
+    void every_method_keeps_its_contract(String method) throws IOException {
+      Executor direct = Runnable::run;
+      switch (method) {
+        case "ready()" -> stays_ready();
+        case "lookup(String)" -> lookup_finds_a_service_in_any_letter_case_and_never_denies_it();
+        case "lookup(String, Predicate)" -> lookup_returns_the_instances_that_pass_the_filter();
+        case "load(String)" -> load_brings_a_service_into_the_snapshot();
+        case "snapshot()" -> a_snapshot_does_not_change();
+        case "watch(String, ServiceListener)" ->
+            watch_alone_finds_a_service_and_reports_each_change(
+                listener -> catalog.watch(service, listener));
+        case "watch(String, ServiceListener, Executor)" ->
+            watch_alone_finds_a_service_and_reports_each_change(
+                listener -> catalog.watch(service, listener, direct));
+        case "watchAll(Consumer)" -> watch_of_all_shows_every_local_service(catalog::watchAll);
+        case "watchAll(Consumer, Executor)" ->
+            watch_of_all_shows_every_local_service(listener -> catalog.watchAll(listener, direct));
+        default -> fail("the contract has no rule for " + method);
+      }
+    }
+
+    private void stays_ready() {
+      assertThat(catalog.ready()).isCompleted();
+      assertThat(catalog.snapshot().sourceFreshness().isUnknown()).isFalse();
+    }
+
+    private void lookup_finds_a_service_in_any_letter_case_and_never_denies_it()
+        throws IOException {
+      setup.owner().register(service, "a");
       eventually(
           () -> {
-            ServiceView view = catalog.lookup(name.toUpperCase(Locale.ROOT));
+            ServiceView view = catalog.lookup(service.toUpperCase(Locale.ROOT));
             assertThat(view.isAbsent()).isFalse();
             return view.entries().size() == 1 && view.freshness().isCurrent();
           });
       eventually(() -> catalog.lookup("never-registered").isAbsent());
     }
 
-    @Test
-    void watch_begins_with_the_current_view_and_reports_each_change() throws IOException {
+    private void lookup_returns_the_instances_that_pass_the_filter() throws IOException {
+      setup.owner().register(service, "a");
+      setup.owner().register(service, "b");
+      eventually(() -> !catalog.lookup(service, ServiceFilter.tag("b")).isEmpty());
+
+      assertThat(catalog.lookup(service, ServiceFilter.tag("b")).entries())
+          .flatExtracting(entry -> entry.instance().tags())
+          .containsExactly("b");
+      eventually(() -> catalog.lookup(service, ServiceFilter.tag("c")).isAbsent());
+    }
+
+    private void load_brings_a_service_into_the_snapshot() throws IOException {
+      setup.owner().register(service, "a");
+      eventually(() -> catalog.load(service).thenApply(loaded -> isInSnapshot()).join());
+    }
+
+    private boolean isInSnapshot() {
+      CatalogSnapshot snapshot = catalog.snapshot();
+      return !snapshot.service(service).isEmpty()
+          || snapshot.remotes().stream().anyMatch(dc -> !dc.catalog().service(service).isEmpty());
+    }
+
+    private void a_snapshot_does_not_change() throws IOException {
+      CatalogSnapshot before = catalog.snapshot();
+      setup.localOwner().register(service, "a");
+      eventually(() -> !catalog.lookup(service).isEmpty());
+
+      assertThat(catalog.snapshot().version()).isGreaterThan(before.version());
+      assertThat(before.service(service).entries()).isEmpty();
+    }
+
+    /** It reads nothing but the events, because a lookup would request the service too. */
+    private void watch_alone_finds_a_service_and_reports_each_change(
+        Function<ServiceListener, Subscription> watch) throws IOException {
       List<CatalogEvent> events = new CopyOnWriteArrayList<>();
-      parts.add(catalog.watch(name, events::add));
-      eventually(
-          () ->
-              events.stream()
-                  .anyMatch(
-                      one -> one instanceof CatalogEvent.Current all && all.view().isAbsent()));
-      register(name);
-      eventually(() -> events.stream().anyMatch(CatalogEvent.Registered.class::isInstance));
-      deregister(name);
-      eventually(() -> events.stream().anyMatch(CatalogEvent.Deregistered.class::isInstance));
+      Subscription subscription = watch.apply(events::add);
+      try (subscription) {
+        eventually(
+            () ->
+                events.stream()
+                    .anyMatch(e -> e instanceof CatalogEvent.Current all && all.view().isAbsent()));
+        setup.owner().register(service, "a");
+        eventually(() -> events.stream().anyMatch(Contract::hasInstance));
+
+        int seen = events.size();
+        setup.owner().register(service, "b");
+        eventually(
+            () -> events.stream().skip(seen).anyMatch(CatalogEvent.Registered.class::isInstance));
+        setup.owner().deregister(service, "b");
+        eventually(() -> events.stream().anyMatch(CatalogEvent.Deregistered.class::isInstance));
+      }
       assertThat(events.get(0)).isInstanceOf(CatalogEvent.Current.class);
     }
 
+    /** The first instance of an import arrives together with a change of the freshness. */
+    private static boolean hasInstance(CatalogEvent event) {
+      return !(event instanceof CatalogEvent.Current all) || !all.view().isEmpty();
+    }
+
+    private void watch_of_all_shows_every_local_service(
+        Function<Consumer<CatalogSnapshot>, Subscription> watchAll) throws IOException {
+      setup.localOwner().register(service, "a");
+      AtomicReference<@Nullable CatalogSnapshot> seen = new AtomicReference<>();
+      Subscription subscription = watchAll.apply(seen::set);
+      try (subscription) {
+        eventually(() -> seen.get() != null && listsService(requireNonNull(seen.get())));
+      }
+    }
+
+    private boolean listsService(CatalogSnapshot snapshot) {
+      return snapshot.freshness().isCurrent()
+          && snapshot.services().stream().anyMatch(view -> view.service().equals(service));
+    }
+
     @Test
-    void watch_of_everything_shows_a_service_that_was_never_asked_for() throws IOException {
-      register(name);
-      AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
-      parts.add(catalog.watchAll(seen::set));
-      await()
-          .untilAtomic(
-              seen,
-              now -> {
-                assertThat(now.freshness().isCurrent()).isTrue();
-                assertThat(now.services()).extracting(ServiceView::service).contains(name);
-              });
+    void lookup_of_a_local_service_allocates_nothing() throws Exception {
+      setup.localOwner().register(service, "a");
+      eventually(() -> !catalog.lookup(service).isEmpty());
+      Callable<Boolean> lookups =
+          () -> {
+            boolean found = true;
+            for (int i = 0; i < 1_000; i++) {
+              found &= !catalog.lookup(service).isEmpty();
+            }
+            return found;
+          };
+      assertThat(Allocation.within(999, lookups)).isTrue(); // less than a byte each
     }
 
     @Test
     void code_that_is_chained_to_a_load_may_block() throws IOException {
-      register(name);
-      CompletableFuture<Void> other =
-          catalog.load("first").thenRun(() -> eventually(() -> !catalog.lookup(name).isEmpty()));
-      assertThat(other).succeedsWithin(PATIENCE);
+      setup.owner().register(service, "a");
+      CompletableFuture<Void> chained =
+          catalog.load("first").thenRun(() -> eventually(() -> !catalog.lookup(service).isEmpty()));
+      assertThat(chained).succeedsWithin(TIMEOUT);
     }
 
     @Test
     void chooser_finds_the_instance_and_keeps_it_while_unused_services_expire() throws IOException {
-      register(name);
-      ServiceChooser chooser = ServiceChooser.builder(catalog, name).build();
+      setup.owner().register(service, "a");
+      ServiceChooser chooser = ServiceChooser.builder(catalog, service).build();
       eventually(() -> chooser.choose().isPresent());
       eventually(() -> catalog.lookup("unused").isAbsent());
+      boolean loadsOnDemand = setup.owner() instanceof ConsulServer;
       eventually(
           () -> {
-            boolean idleTimeHasPassed = hasForgotten("unused");
+            boolean idleTimeHasPassed = catalog.snapshot().service("unused").isUnknown();
             assertThat(chooser.choose()).isPresent();
-            return idleTimeHasPassed;
+            return idleTimeHasPassed || !loadsOnDemand;
           });
     }
-
-    /** A catalog that loads nothing on demand has nothing to forget. */
-    boolean hasForgotten(String service) {
-      return true;
-    }
   }
 
-  abstract static class WithGossip extends Contract {
-    @Nullable GossipNode node;
-
-    @Override
-    void register(String service) {
-      requireNonNull(node)
-          .catalog()
-          .register(ServiceInstance.builder(service).port(80).build())
-          .join();
-    }
-
-    @Override
-    void deregister(String service) {
-      requireNonNull(node).catalog().deregister(service).join();
-    }
+  private static Paceline.Builder gossip() {
+    return Paceline.builder().bind("127.0.0.1:0");
   }
 
-  abstract static class WithConsul extends Contract {
-    @Override
-    void register(String service) throws IOException {
-      String node =
-          "{\"Node\":\"%1$s\",\"Address\":\"10.0.0.1\",\"Service\":{\"Service\":\"%1$s\"}}";
-      consul().put("/v1/catalog/register", node.formatted(service));
-    }
-
-    @Override
-    void deregister(String service) throws IOException {
-      consul().put("/v1/catalog/deregister", "{\"Node\":\"%s\"}".formatted(service));
-    }
-
-    @Override
-    boolean hasForgotten(String service) {
-      return catalog.snapshot().service(service).isUnknown();
-    }
-  }
-
-  @Nested
-  final class OfGossipNode extends WithGossip {
-    @Override
-    ServiceCatalog start() throws IOException {
-      node = parts.add(GossipNode.start(gossip()));
-      return node.catalog();
-    }
-  }
-
-  @Nested
-  final class OfPacelineWithoutConsul extends WithGossip {
-    @Override
-    ServiceCatalog start() throws IOException {
-      Paceline paceline = parts.add(Paceline.builder().bind("127.0.0.1:0").start());
-      node = paceline.node();
-      return paceline.catalog();
-    }
-  }
-
-  @Nested
-  @Interop
-  final class OfConsul extends WithConsul {
-    @Override
-    ServiceCatalog start() throws IOException {
-      ConsulServers servers = parts.add(ConsulServers.of(ConsulConfig.of(consul().http())));
-      return parts.add(ConsulCatalog.start(servers, SHORT_IDLE));
-    }
-  }
-
-  /** A linked catalog over a merged one. */
-  @Nested
-  @Interop
-  final class OfPacelineWithBoth extends WithConsul {
-    @Override
-    ServiceCatalog start() throws IOException {
-      return parts.add(withConsul().bind("127.0.0.1:0").start()).catalog();
-    }
-  }
-
-  @Nested
-  @Interop
-  final class OfPacelineWithoutGossip extends WithConsul {
-    @Override
-    ServiceCatalog start() throws IOException {
-      return parts.add(withConsul().start()).catalog();
-    }
-  }
-
-  private static Paceline.Builder withConsul() throws IOException {
-    return Paceline.builder()
+  private static Paceline.Builder withConsul(Paceline.Builder builder) throws IOException {
+    return builder
         .consul(consul().http())
         .consulReads(reads -> SHORT_IDLE.toBuilder())
         .consulRegister(false);
+  }
+
+  @Nested
+  final class OfGossipNode extends Contract {
+    @Override
+    Setup start() throws IOException {
+      Paceline paceline = start(gossip());
+      return new Setup(paceline.node().catalog(), new Member(paceline));
+    }
+  }
+
+  @Nested
+  final class WithGossip extends Contract {
+    @Override
+    Setup start() throws IOException {
+      Paceline paceline = start(gossip());
+      return new Setup(paceline.catalog(), new Member(paceline));
+    }
+  }
+
+  @Nested
+  final class WithGossipAndLink extends Contract {
+    @Override
+    Setup start() throws IOException {
+      return startLinked(gossip(), Member::new);
+    }
+  }
+
+  @Nested
+  @Interop
+  final class WithConsul extends Contract {
+    @Override
+    Setup start() throws IOException {
+      return new Setup(start(withConsul(Paceline.builder())).catalog(), new ConsulServer(consul()));
+    }
+  }
+
+  @Nested
+  @Interop
+  final class WithBoth extends Contract {
+    @Override
+    Setup start() throws IOException {
+      Paceline paceline = start(withConsul(gossip()));
+      return new Setup(paceline.catalog(), new ConsulServer(consul()), new Member(paceline));
+    }
+  }
+
+  @Nested
+  @Interop
+  final class WithBothAndLink extends Contract {
+    @Override
+    Setup start() throws IOException {
+      Owner server = new ConsulServer(consul());
+      return startLinked(withConsul(gossip()), near -> server);
+    }
   }
 }

@@ -1,11 +1,6 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.auto.value.AutoValue;
-import io.paceline.collect.SortedTree;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event of a watched service. A subscription starts with the full state ({@link Current}); each
@@ -15,35 +10,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CatalogEvent {
   /** The service's name, as passed to the watch. */
   String service();
-
-  /**
-   * The events that lead from one view of a service to another, for implementations of a catalog.
-   *
-   * @param before null at the start of a subscription
-   */
-  static List<? extends CatalogEvent> between(
-      String service, @Nullable ServiceView before, ServiceView after) {
-    return before == null || !before.freshness().equals(after.freshness())
-        ? List.of(Current.of(service, after))
-        : between(service, before.entries(), after.entries());
-  }
-
-  /**
-   * The changes that lead from one state of a service to another, for implementations of a catalog.
-   * Both lists and the result are in {@link ServiceView#ORDER}.
-   */
-  static List<Change> between(String service, List<ServiceEntry> before, List<ServiceEntry> after) {
-    return SortedTree.differences(
-        before, after, ServiceView.ORDER, (old, now) -> change(service, old, now));
-  }
-
-  private static Change change(
-      String service, @Nullable ServiceEntry before, @Nullable ServiceEntry after) {
-    if (after == null) {
-      return Deregistered.of(service, requireNonNull(before));
-    }
-    return before == null ? Registered.of(service, after) : Updated.of(service, after);
-  }
 
   /** The full state, which replaces any previous state. */
   @AutoValue

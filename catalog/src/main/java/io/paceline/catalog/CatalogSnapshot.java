@@ -4,7 +4,6 @@ import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * A whole catalog at one moment. Immutable: a reader that holds one sees a consistent state as long
@@ -20,7 +19,7 @@ import java.util.function.Predicate;
  *   <li>the contact with the sources, for readiness and monitoring: {@link #sourceFreshness}.
  * </ul>
  *
- * <p>Only {@link #remotes}, {@link #remote} and {@link #preferred} show linked datacenters.
+ * <p>Only {@link #remotes}, {@link #remote} and {@link #failoverOrder} show linked datacenters.
  */
 public interface CatalogSnapshot {
   /** Increases with every change of the catalog; 0 is the initial, empty catalog. */
@@ -37,27 +36,7 @@ public interface CatalogSnapshot {
    * Only if it is current may a reader say that the service has no instance anywhere.
    */
   default Freshness freshness(String service) {
-    Freshness local = service(service).freshness();
-    List<RemoteDatacenter> remotes = remotes();
-    if (remotes.isEmpty() && remotesFreshness().isCurrent()) {
-      return local;
-    }
-    Failover.Permission permission = failover(service);
-    if (permission == Failover.Permission.DENIED) {
-      return local;
-    }
-    Freshness all = local.and(remotesFreshness());
-    for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
-      RemoteDatacenter remote = remotes.get(i);
-      if (remote.allowsFailover() && remote.mayHave(service)) {
-        all =
-            all.and(
-                permission == Failover.Permission.ALLOWED
-                    ? remote.catalog().service(service).freshness()
-                    : Freshness.unknown("it is not known whether the service may fail over"));
-      }
-    }
-    return all;
+    return service(service).freshness();
   }
 
   /**
@@ -107,41 +86,16 @@ public interface CatalogSnapshot {
     return Freshness.CURRENT;
   }
 
-  /** Whether a service may fail over. One that Consul's ACLs protect may not. */
-  default Failover.Permission failover(String service) {
-    return Failover.Permission.ALLOWED;
-  }
-
-  /** The {@link #remotes} if the service may fail over, and otherwise none. */
+  /**
+   * Returns the {@link #remotes} if the service may fail over, and otherwise none. A service that
+   * Consul's ACLs protect may not.
+   */
   default List<RemoteDatacenter> failoverOrder(String service) {
-    List<RemoteDatacenter> remotes = remotes();
-    return remotes.isEmpty() || failover(service) == Failover.Permission.ALLOWED
-        ? remotes
-        : List.of();
+    return List.of();
   }
 
   /** A linked datacenter by its name. */
   default Optional<RemoteDatacenter> remote(String datacenter) {
     return remotes().stream().filter(one -> Names.equal(one.name(), datacenter)).findFirst();
-  }
-
-  /**
-   * The view of a service in the datacenter that should get its traffic: the local one while an
-   * instance is passing there, else the nearest one with such an instance. Failing that, instances
-   * with a warning count, then stale ones, then draining ones. If no datacenter has a usable
-   * instance, it is the local view with {@linkplain #freshness(String) the freshness of all}.
-   *
-   * @param filter the instances that count; the view contains the others too
-   */
-  default ServiceView preferred(String name, Predicate<? super ServiceEntry> filter) {
-    ServiceView local = service(name);
-    RemoteDatacenter target = Failover.target(local.entries(), failoverOrder(name), name, filter);
-    if (target != null) {
-      return target.catalog().service(name);
-    }
-    Freshness all = freshness(name);
-    return all.isCurrent() || Failover.hasUsable(local.entries(), filter)
-        ? local
-        : local.withFreshness(all);
   }
 }

@@ -1,20 +1,51 @@
 package io.paceline.catalog;
 
-import com.google.auto.value.AutoValue;
 import java.time.Duration;
 
 /**
  * How much a catalog knows: whether what it shows is current, stale or unknown. Every source of a
  * catalog states it, and every {@link ServiceView} carries it. Only a current catalog can say that
- * a name does not exist. Immutable.
+ * a name does not exist.
+ *
+ * <p>Instances are immutable values. Only Paceline implements this interface.
  */
-@AutoValue
-public abstract class Freshness {
+public interface Freshness {
   /** The source is in contact, and all that it has is shown. */
-  public static final Freshness CURRENT = new AutoValue_Freshness(State.CURRENT, "", 0, false);
+  Freshness CURRENT =
+      new Freshness() {
+        @Override
+        public State state() {
+          return State.CURRENT;
+        }
+
+        @Override
+        public String reason() {
+          return "";
+        }
+
+        @Override
+        public boolean isPartial() {
+          return false;
+        }
+
+        @Override
+        public Duration ageAt(long nowNanos) {
+          return Duration.ZERO;
+        }
+
+        @Override
+        public Freshness and(Freshness other) {
+          return other;
+        }
+
+        @Override
+        public String toString() {
+          return "current";
+        }
+      };
 
   /** The three states, the best first. */
-  public enum State {
+  enum State {
     /** Changes arrive. What is not shown does not exist. */
     CURRENT,
     /** The data was current once, but some or all changes no longer arrive. */
@@ -23,92 +54,48 @@ public abstract class Freshness {
     UNKNOWN
   }
 
-  Freshness() {}
+  /** Returns whether the data is current, stale or unknown. */
+  State state();
 
   /**
-   * Data that stopped being current, for implementations of a catalog.
-   *
-   * @param sinceNanos when it was last known to be current, as {@link System#nanoTime} counts
-   * @param reason see {@link #reason}
+   * Returns why the data is not current, such as "datacenter paris is unreachable", or an empty
+   * string if it is current. The text is meant for people, and may change in any release. It is
+   * shown to clients of DNS and HTTP, so it is short and contains no secret.
    */
-  public static Freshness stale(long sinceNanos, String reason) {
-    return new AutoValue_Freshness(State.STALE, reason, sinceNanos, false);
-  }
-
-  /** Like {@link #stale}, for data that {@linkplain #isPartial is partial}. */
-  public static Freshness partial(long sinceNanos, String reason) {
-    return new AutoValue_Freshness(State.STALE, reason, sinceNanos, true);
-  }
+  String reason();
 
   /**
-   * Data that is missing or incomplete, for implementations of a catalog.
-   *
-   * @param reason see {@link #reason}
+   * Returns whether the data is stale only because the changes of some members are missing. Those
+   * of the others still arrive, so what is shown does not expire with its age.
    */
-  public static Freshness unknown(String reason) {
-    return new AutoValue_Freshness(State.UNKNOWN, reason, 0, false);
-  }
+  boolean isPartial();
 
-  /** Whether the data is current, stale or unknown. */
-  public abstract State state();
-
-  /**
-   * Why the data is not current, such as "datacenter paris is unreachable"; empty if it is current.
-   * It is shown to clients of DNS and HTTP, so it is short and contains no secret.
-   */
-  public abstract String reason();
-
-  abstract long sinceNanos();
-
-  /**
-   * Whether the data is stale only because the changes of some members are missing. Those of the
-   * others still arrive, so what is shown does not expire with its age.
-   */
-  public abstract boolean isPartial();
-
-  /** Whether the state is {@link State#CURRENT}. */
-  public boolean isCurrent() {
+  /** Returns whether the state is {@link State#CURRENT}. */
+  default boolean isCurrent() {
     return state() == State.CURRENT;
   }
 
-  /** Whether the state is {@link State#STALE}. */
-  public boolean isStale() {
+  /** Returns whether the state is {@link State#STALE}. */
+  default boolean isStale() {
     return state() == State.STALE;
   }
 
-  /** Whether the state is {@link State#UNKNOWN}. */
-  public boolean isUnknown() {
+  /** Returns whether the state is {@link State#UNKNOWN}. */
+  default boolean isUnknown() {
     return state() == State.UNKNOWN;
   }
 
-  /** How long ago stale data was last current, at the time of this call; otherwise zero. */
-  public Duration age() {
+  /** Returns how long ago stale data was last current, or zero if the data is not stale. */
+  default Duration age() {
     return ageAt(System.nanoTime());
   }
 
-  /** The {@link #age} at a time of {@link System#nanoTime}, for code that is given its time. */
-  public Duration ageAt(long nowNanos) {
-    return isStale() ? Duration.ofNanos(nowNanos - sinceNanos()) : Duration.ZERO;
-  }
+  /** Returns the {@link #age} at the given value of {@link System#nanoTime}. */
+  Duration ageAt(long nowNanos);
 
   /**
-   * The freshness of an answer that needs two sources: the worse state, and of two stale sources
-   * the one that is not partial, or else the older one.
+   * Returns the freshness of an answer that needs two sources, which is the worse state. Of two
+   * stale sources, it is the one that is not partial, or else the older one.
    */
-  public Freshness and(Freshness other) {
-    int order = other.state().compareTo(state());
-    if (order == 0) {
-      order = Boolean.compare(isPartial(), other.isPartial());
-    }
-    return order > 0 || (order == 0 && other.sinceNanos() - sinceNanos() < 0) ? other : this;
-  }
-
-  @Override
-  public final String toString() {
-    return switch (state()) {
-      case CURRENT -> "current";
-      case STALE -> "stale: " + reason();
-      case UNKNOWN -> "unknown: " + reason();
-    };
-  }
+  Freshness and(Freshness other);
 }

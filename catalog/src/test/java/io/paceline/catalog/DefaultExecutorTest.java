@@ -10,7 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class DefaultExecutorTest {
-  private final WatchedCatalog catalog = new WatchedCatalog();
+  private final WatchedCatalog source = new WatchedCatalog();
+  private final ServiceCatalog catalog = source.front();
 
   @Test
   void a_listener_runs_on_a_daemon_thread() throws Exception {
@@ -51,9 +52,9 @@ class DefaultExecutorTest {
           }
         });
     for (int port = 1; port <= 2_000; port++) {
-      catalog.put("changing", port);
+      source.put("changing", port);
     }
-    catalog.put("last", 80);
+    source.put("last", 80);
     assertThat(last.await(1, MINUTES)).isTrue();
     assertThat(versions).isSorted().doesNotHaveDuplicates();
   }

@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
-  private static final Freshness STARTING = Freshness.unknown("starting");
-  private static final Freshness CUT_OFF = Freshness.stale(System.nanoTime(), "cut off");
+  private static final Freshness STARTING = Cause.UNAVAILABLE.unknown("starting");
+  private static final Freshness CUT_OFF = Cause.UNAVAILABLE.stale(System.nanoTime(), "cut off");
 
-  private final WatchedCatalog catalog = new WatchedCatalog();
+  private final WatchedCatalog source = new WatchedCatalog();
+  private final ServiceCatalog catalog = source.front();
 
   @Test
   void two_stale_sources_are_partial_only_if_both_are() {
-    Freshness partial = Freshness.partial(1, "limit");
-    Freshness cut = Freshness.stale(2, "cut");
+    Freshness partial = Cause.UNAVAILABLE.partial(1, "limit");
+    Freshness cut = Cause.UNAVAILABLE.stale(2, "cut");
 
     assertThat(partial.and(cut)).isEqualTo(cut);
     assertThat(cut.and(partial)).isEqualTo(cut);
@@ -29,7 +31,7 @@ class FreshnessTest {
   void a_service_is_absent_only_in_a_current_catalog() {
     assertThat(catalog.lookup("web").isAbsent()).isTrue();
     for (Freshness notCurrent : List.of(STARTING, CUT_OFF)) {
-      catalog.freshness(notCurrent);
+      source.freshness(notCurrent);
       assertThat(catalog.lookup("web").isAbsent()).isFalse();
       assertThat(catalog.lookup("web").isUnknown()).isTrue();
     }
@@ -37,8 +39,8 @@ class FreshnessTest {
 
   @Test
   void known_instances_are_shown_with_the_freshness_of_their_catalog() {
-    catalog.put("w1", 80);
-    catalog.freshness(CUT_OFF);
+    source.put("w1", 80);
+    source.freshness(CUT_OFF);
     ServiceView view = catalog.lookup("web");
     assertThat(view.entries()).hasSize(1);
     assertThat(view.freshness()).isEqualTo(CUT_OFF);
@@ -55,8 +57,8 @@ class FreshnessTest {
 
   @Test
   void of_two_stale_sources_the_older_one_counts_also_when_the_clock_wraps() {
-    Freshness older = Freshness.stale(Long.MAX_VALUE, "older");
-    Freshness newer = Freshness.stale(Long.MIN_VALUE, "newer");
+    Freshness older = Cause.UNAVAILABLE.stale(Long.MAX_VALUE, "older");
+    Freshness newer = Cause.UNAVAILABLE.stale(Long.MIN_VALUE, "newer");
     assertThat(older.and(newer)).isEqualTo(older);
     assertThat(newer.and(older)).isEqualTo(older);
   }
@@ -64,7 +66,7 @@ class FreshnessTest {
   @Test
   void only_stale_data_has_an_age() {
     Duration hour = Duration.ofHours(1);
-    assertThat(Freshness.stale(System.nanoTime() - hour.toNanos(), "cut off").age())
+    assertThat(Cause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "cut off").age())
         .isGreaterThanOrEqualTo(hour);
     assertThat(STARTING.age()).isZero();
     assertThat(Freshness.CURRENT.age()).isZero();
@@ -72,10 +74,10 @@ class FreshnessTest {
 
   @Test
   void a_watch_gets_the_full_state_again_when_unknown_becomes_absent() {
-    catalog.freshness(STARTING);
+    source.freshness(STARTING);
     List<CatalogEvent> events = new ArrayList<>();
     catalog.watch("web", events::add, Runnable::run);
-    catalog.freshness(Freshness.CURRENT);
+    source.freshness(Freshness.CURRENT);
     assertThat(events)
         .extracting(event -> ((CatalogEvent.Current) event).view().freshness())
         .containsExactly(STARTING, Freshness.CURRENT);
@@ -83,19 +85,19 @@ class FreshnessTest {
 
   @Test
   void a_catalog_is_ready_when_it_is_no_longer_unknown() {
-    catalog.freshness(STARTING);
+    source.freshness(STARTING);
     CompletableFuture<Void> ready = catalog.ready();
-    catalog.put("w1", 80);
+    source.put("w1", 80);
     assertThat(ready).isNotDone();
-    catalog.freshness(Freshness.CURRENT);
+    source.freshness(Freshness.CURRENT);
     assertThat(ready).succeedsWithin(Duration.ofSeconds(30));
   }
 
   @Test
   void a_filter_that_matches_nothing_proves_absence_only_in_a_current_catalog() {
-    catalog.put("w1", 80);
+    source.put("w1", 80);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isAbsent()).isTrue();
-    catalog.freshness(CUT_OFF);
+    source.freshness(CUT_OFF);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isUnknown()).isTrue();
   }
 
@@ -103,26 +105,26 @@ class FreshnessTest {
   void a_chooser_tells_unknown_from_absent() {
     ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
     assertThat(chooser.selection().isUnknown()).isFalse();
-    catalog.freshness(STARTING);
+    source.freshness(STARTING);
     assertThat(chooser.selection().isUnknown()).isTrue();
-    catalog.freshness(Freshness.CURRENT);
+    source.freshness(Freshness.CURRENT);
     assertThat(chooser.selection().isUnknown()).isFalse();
   }
 
   @Test
   void a_chooser_keeps_its_instances_until_the_service_is_known_to_be_absent() {
-    catalog.put("w1", 80);
+    source.put("w1", 80);
     ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
     assertThat(chooser.choose()).isPresent();
 
-    catalog.freshness(STARTING);
-    catalog.remove("w1");
+    source.freshness(STARTING);
+    source.remove("w1");
     assertThat(chooser.choose()).isPresent();
     assertThat(chooser.selection().freshness()).isEqualTo(STARTING);
 
-    catalog.freshness(Freshness.CURRENT);
+    source.freshness(Freshness.CURRENT);
     assertThat(chooser.choose()).isEmpty();
-    catalog.freshness(STARTING);
+    source.freshness(STARTING);
     assertThat(chooser.choose()).isEmpty();
   }
 }

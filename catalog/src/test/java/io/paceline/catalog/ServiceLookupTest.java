@@ -13,13 +13,14 @@ import org.junit.jupiter.api.Test;
 class ServiceLookupTest {
   private static final int LOOKUPS = 1_000;
 
-  private final WatchedCatalog catalog = new WatchedCatalog();
+  private final WatchedCatalog source = new WatchedCatalog();
+  private final ServiceCatalog catalog = source.front();
   private final SnapshotBuilder builder = new SnapshotBuilder();
 
   @Test
   void a_plain_lookup_allocates_nothing_in_any_letter_case() throws Exception {
     for (int i = 0; i < 20; i++) {
-      catalog.put("w" + i, i);
+      source.put("w" + i, i);
     }
     Callable<Boolean> lookups =
         () -> {
@@ -35,10 +36,10 @@ class ServiceLookupTest {
 
   @Test
   void a_lookup_gives_the_same_object_until_the_service_changes() {
-    catalog.put("w1", 1);
+    source.put("w1", 1);
     ServiceView view = catalog.lookup("web");
     assertThat(catalog.lookup("Web")).isSameAs(view);
-    catalog.put("w2", 2);
+    source.put("w2", 2);
     assertThat(catalog.lookup("web")).isNotSameAs(view);
     assertThat(view.entries()).as("what was read stays as it was").hasSize(1);
   }

@@ -1,11 +1,16 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.status.ConsulException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A client for the Consul servers of one datacenter, which catalogs and registrations share. A
@@ -14,6 +19,7 @@ import java.util.List;
  */
 public final class ConsulServers implements AutoCloseable {
   private final ServerGroup group;
+  private final List<CatalogFront> catalogs = new CopyOnWriteArrayList<>();
   private final SharedThreads.Lease sharedThreads = SharedThreads.lease();
 
   ConsulServers(ServerGroup group) {
@@ -23,6 +29,29 @@ public final class ConsulServers implements AutoCloseable {
   /** Creates the client without connecting. */
   public static ConsulServers of(ConsulConfig config) {
     return new ConsulServers(ServerGroup.of(config));
+  }
+
+  /**
+   * Starts to follow Consul's catalog with blocking queries, and returns a catalog that answers
+   * from memory. It runs until these servers are closed, so call this method once and keep the
+   * result.
+   *
+   * <p>The catalog follows the services that are configured, watched or recently looked up, with a
+   * query and a thread each. Any other service is unknown: its first lookup starts following it,
+   * and {@link ServiceCatalog#load} waits for the response. While no server with a leader is
+   * reachable, the catalog shows the last known state as stale.
+   *
+   * <p>The lists of services and nodes are unknown unless the catalog follows everything. It does
+   * that for {@link ServiceCatalog#watchAll} and {@code followAll}, and while more than 64 services
+   * are in use. A server then sends the whole catalog after every change.
+   *
+   * <p>The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded and the
+   * configured services have arrived.
+   */
+  public ServiceCatalog startCatalog(ConsulCatalogConfig config) {
+    CatalogFront catalog = CatalogFront.open(new ConsulSource(group, config));
+    catalogs.add(catalog);
+    return catalog;
   }
 
   /** The configured and the currently discovered servers. */
@@ -49,9 +78,13 @@ public final class ConsulServers implements AutoCloseable {
     return group;
   }
 
-  /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
+  /**
+   * Closes the catalogs and aborts the requests in progress, whose callers get a {@link
+   * ConsulException}.
+   */
   @Override
   public void close() {
+    catalogs.forEach(CatalogFront::close);
     group.close();
     sharedThreads.close();
   }

@@ -3,6 +3,7 @@ package io.paceline.consul;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
@@ -15,6 +16,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.merge.Tasks;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
 import io.paceline.consul.status.ConsulException;
@@ -41,7 +43,7 @@ public final class RegistrySync implements AutoCloseable {
 
   private final Cluster cluster;
   private final AgentlessRegistration registration;
-  private final Optional<ConsulCatalog> catalog;
+  private final Optional<ConsulSource> catalog;
   private final OwnNode node;
   private final ExecutorService loop =
       Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-sync"));
@@ -54,10 +56,10 @@ public final class RegistrySync implements AutoCloseable {
   private Map<String, ServiceInstance> registered = Map.of();
 
   private RegistrySync(
-      Cluster cluster, AgentlessRegistration registration, Optional<ConsulCatalog> catalog) {
+      Cluster cluster, AgentlessRegistration registration, Optional<ServiceCatalog> catalog) {
     this.cluster = cluster;
     this.registration = registration;
-    this.catalog = catalog;
+    this.catalog = catalog.map(ConsulSource::of);
     this.node = new OwnNode(registration.config(), field -> true);
     this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), loop);
   }
@@ -69,9 +71,9 @@ public final class RegistrySync implements AutoCloseable {
    *     appears there when Consul has accepted it
    */
   public static RegistrySync start(
-      Cluster cluster, AgentlessRegistration registration, Optional<ConsulCatalog> catalog) {
+      Cluster cluster, AgentlessRegistration registration, Optional<ServiceCatalog> catalog) {
     RegistrySync sync = new RegistrySync(cluster, registration, catalog);
-    catalog.ifPresent(shown -> shown.attach(sync));
+    sync.catalog.ifPresent(shown -> shown.awaitOverlay(sync::caughtUp));
     return sync;
   }
 

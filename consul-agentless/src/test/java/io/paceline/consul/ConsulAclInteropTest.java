@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
@@ -108,8 +109,9 @@ final class ConsulAclInteropTest {
     allow("own-a", String.format(OWN, "a"));
     try (ConsulServers servers = servers("own-a");
         AgentlessRegistration registration = start(servers, "a");
-        ConsulCatalog catalog =
-            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
+        CatalogFront catalog =
+            CatalogFront.of(
+                servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
@@ -158,13 +160,13 @@ final class ConsulAclInteropTest {
     allow("own-b", String.format(OWN, "b"));
     try (ConsulServers servers = servers("own-b");
         AgentlessRegistration registration = start(servers, "b");
-        ConsulCatalog catalog =
-            ConsulCatalog.start(
-                servers,
-                ConsulCatalogConfig.builder()
-                    .services("shop-b")
-                    .maxStale(Duration.ofSeconds(1))
-                    .build())) {
+        CatalogFront catalog =
+            CatalogFront.of(
+                servers.startCatalog(
+                    ConsulCatalogConfig.builder()
+                        .services("shop-b")
+                        .maxStale(Duration.ofSeconds(1))
+                        .build()))) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -25,7 +26,7 @@ final class ConsulCatalogTest {
 
   private ScriptedServer server;
   private ConsulServers servers;
-  private ConsulCatalog catalog;
+  private CatalogFront catalog;
 
   @BeforeEach
   void start() throws IOException {
@@ -38,7 +39,9 @@ final class ConsulCatalogTest {
                 .blockingQueryWait(SHORT)
                 .bodyBytesMax(64 * 1024)
                 .build());
-    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.builder().maxStale(SHORT).build());
+    catalog =
+        CatalogFront.of(
+            servers.startCatalog(ConsulCatalogConfig.builder().maxStale(SHORT).build()));
   }
 
   @AfterEach
@@ -121,7 +124,7 @@ final class ConsulCatalogTest {
         (request, out) ->
             !request.path().contains("/health/node/")
                 || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
-    ConsulCatalog other = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    CatalogFront other = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
     var watch = other.watch("other", event -> {}, Runnable::run);
     await().until(() -> queries() > 0);
     watch.close();
@@ -140,16 +143,17 @@ final class ConsulCatalogTest {
   void invalid_dump_leaves_the_catalog_as_it_was() throws Exception {
     String dump =
         """
-    [{"Node":"n","Address":"10.0.0.1","Checks":null,
-      "Services":[{"ID":"w","Service":"web"},{"ID":"x","Service":"web","Port":70000}]},
-     {"Node":"m","Address":"10.0.0.2","PeerName":"other","Services":[{"ID":"w","Service":"web"}]}]
-    """;
+        [{"Node":"n","Address":"10.0.0.1","Checks":null,
+          "Services":[{"ID":"w","Service":"web"},{"ID":"x","Service":"web","Port":70000}]},
+         {"Node":"m","Address":"10.0.0.2","PeerName":"other","Services":[{"ID":"w","Service":"web"}]}]
+        """;
     server.script(
         (request, out) ->
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
-    try (ConsulCatalog all =
-        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
+    try (CatalogFront all =
+        CatalogFront.of(
+            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
       ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {

@@ -1,10 +1,13 @@
 package io.paceline.consul;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static io.paceline.consul.ScriptedCatalog.current;
 import static io.paceline.consul.ScriptedCatalog.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -30,15 +33,15 @@ final class ConsulFreshnessTest {
               .blockingQueryWait(Duration.ofMinutes(10))
               .build());
 
-  private ConsulCatalog catalog = start(ConsulCatalogConfig.builder());
+  private CatalogFront catalog = start(ConsulCatalogConfig.builder());
 
   ConsulFreshnessTest() throws IOException {
     first.put("web", 80);
     second.put("web", 80);
   }
 
-  private ConsulCatalog start(ConsulCatalogConfig.Builder config) {
-    return ConsulCatalog.start(servers, config.maxStale(MAX_STALE).build());
+  private CatalogFront start(ConsulCatalogConfig.Builder config) {
+    return CatalogFront.of(servers.startCatalog(config.maxStale(MAX_STALE).build()));
   }
 
   private void restart(ConsulCatalogConfig.Builder config) {
@@ -85,7 +88,7 @@ final class ConsulFreshnessTest {
   void leader_confirms_a_first_lookup_that_follows_the_failure_of_another() {
     catalog.close();
     faultAtBoth(Fault.FAILING);
-    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
     catalog.load("web").join();
     eventually().until(() -> requests("/service/web") > 1); // the first one has failed
     faultAtBoth(Fault.NONE);
@@ -102,7 +105,7 @@ final class ConsulFreshnessTest {
     eventually().until(() -> catalog.lookup("web").freshness().reason().contains("ACLs"));
     assertThat(catalog.lookup("web").isUnknown()).isTrue();
 
-    catalog.retain(ConsulCatalog.LISTS);
+    catalog.retain(ALL, Scope.LOCAL);
     eventually().until(() -> catalog.snapshot().freshness().isCurrent());
     assertThat(catalog.lookup("web").isUnknown()).as("also among all services").isTrue();
   }

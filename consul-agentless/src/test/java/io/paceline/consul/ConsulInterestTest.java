@@ -1,11 +1,13 @@
 package io.paceline.consul;
 
-import static io.paceline.catalog.ServiceCatalog.LISTS;
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static io.paceline.consul.ScriptedCatalog.current;
 import static io.paceline.consul.ScriptedCatalog.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ServerGroup;
@@ -35,15 +37,16 @@ final class ConsulInterestTest {
               new HttpTransport(config),
               () -> System.nanoTime() + skippedNanos.get(),
               new Random()));
-  private ConsulCatalog catalog = start(Duration.ofDays(1));
+  private CatalogFront catalog = start(Duration.ofDays(1));
 
   ConsulInterestTest() throws IOException {
     server.put("web", 80);
     server.put("db", 80);
   }
 
-  private ConsulCatalog start(Duration maxStale) {
-    return ConsulCatalog.start(servers, ConsulCatalogConfig.builder().maxStale(maxStale).build());
+  private CatalogFront start(Duration maxStale) {
+    return CatalogFront.of(
+        servers.startCatalog(ConsulCatalogConfig.builder().maxStale(maxStale).build()));
   }
 
   @AfterEach
@@ -94,7 +97,7 @@ final class ConsulInterestTest {
     current(catalog, "web");
     List<Boolean> known = new CopyOnWriteArrayList<>();
     catalog.watchLoaded(now -> known.add(!now.service("web").isEmpty()), Runnable::run);
-    Subscription lists = catalog.retain(LISTS);
+    Subscription lists = catalog.retain(ALL, Scope.LOCAL);
     eventually().until(() -> catalog.snapshot().freshness().isCurrent());
     assertThat(catalog.snapshot().services()).hasSize(3);
 
@@ -135,7 +138,7 @@ final class ConsulInterestTest {
   @Test
   void load_ends_although_its_service_is_denied_after_the_query_for_everything() {
     server.deny("db");
-    Subscription lists = catalog.retain(LISTS);
+    Subscription lists = catalog.retain(ALL, Scope.LOCAL);
     eventually().until(() -> catalog.snapshot().freshness().isCurrent());
     catalog.lookup("db");
     lists.close();

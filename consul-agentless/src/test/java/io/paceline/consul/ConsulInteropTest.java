@@ -13,6 +13,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -141,7 +142,7 @@ class ConsulInteropTest {
             .checks(List.of(check))
             .build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
@@ -277,7 +278,7 @@ class ConsulInteropTest {
   void watcher_is_told_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       await() // or the first full state would have the instance already
           .until(
@@ -310,7 +311,7 @@ class ConsulInteropTest {
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
     ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
-    try (ConsulCatalog catalog = ConsulCatalog.start(servers, all)) {
+    try (CatalogFront catalog = CatalogFront.of(servers.startCatalog(all))) {
       await().until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
@@ -322,7 +323,7 @@ class ConsulInteropTest {
   void each_consistency_is_answered() throws Exception {
     for (ReadConsistency consistency : ReadConsistency.values()) {
       ConsulCatalogConfig config = ConsulCatalogConfig.builder().consistency(consistency).build();
-      try (ConsulCatalog catalog = ConsulCatalog.start(servers, config)) {
+      try (CatalogFront catalog = CatalogFront.of(servers.startCatalog(config))) {
         assertThat(current(catalog, "consul").entries()).as("%s", consistency).hasSize(1);
       }
     }
@@ -350,7 +351,7 @@ class ConsulInteropTest {
   void what_a_restored_snapshot_does_not_have_is_there_again_soon() throws Exception {
     byte[] before = consul.snapshot();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       get(registration.register(service("a")));
       await().until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
@@ -373,7 +374,7 @@ class ConsulInteropTest {
     ConsulCatalogConfig config =
         ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
     try (ConsulServers own = ConsulServers.of(impatient);
-        ConsulCatalog catalog = ConsulCatalog.start(own, config)) {
+        CatalogFront catalog = CatalogFront.of(own.startCatalog(config))) {
       current(catalog, "consul");
       consul.pause();
       try {

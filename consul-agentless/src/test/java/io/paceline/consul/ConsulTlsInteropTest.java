@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.config.ConsulAddress;
@@ -164,7 +165,7 @@ final class ConsulTlsInteropTest {
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulServers servers = servers("localhost", withCertificate());
         AgentlessRegistration registration = AgentlessRegistration.start(servers, config);
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();

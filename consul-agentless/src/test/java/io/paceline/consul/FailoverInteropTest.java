@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -71,7 +72,7 @@ final class FailoverInteropTest {
   }
 
   /** How many of the watched services are shown with this port. */
-  private static long shown(ConsulCatalog catalog, int port) {
+  private static long shown(CatalogFront catalog, int port) {
     long shown = 0;
     for (int i = 0; i < WATCHES; i++) {
       shown +=
@@ -105,9 +106,10 @@ final class FailoverInteropTest {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, own);
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
-        ConsulCatalog single =
-            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("s0").build())) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+        CatalogFront single =
+            CatalogFront.of(
+                servers.startCatalog(ConsulCatalogConfig.builder().services("s0").build()))) {
       registerAll(registration, 1);
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
 
@@ -138,7 +140,7 @@ final class FailoverInteropTest {
   }
 
   /** Kills a server, and sees that no service is missing at any time in the next seconds. */
-  private void kill(ConsulProcess server, ConsulCatalog catalog, int port) {
+  private void kill(ConsulProcess server, CatalogFront catalog, int port) {
     long before = servers.requests();
     server.kill();
     long until = System.nanoTime() + Duration.ofSeconds(4).toNanos();

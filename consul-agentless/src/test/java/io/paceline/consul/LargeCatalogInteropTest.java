@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.mapping.HealthAnswer;
@@ -81,7 +82,7 @@ final class LargeCatalogInteropTest {
   }
 
   /** Waits until the catalog shows what Consul's health endpoint shows after the change. */
-  private static void change(ConsulCatalog catalog, String what, String service, String operation)
+  private static void change(CatalogFront catalog, String what, String service, String operation)
       throws Exception {
     consul.put("[" + operation + "]", "txn");
     long written = System.nanoTime();
@@ -97,8 +98,9 @@ final class LargeCatalogInteropTest {
   @Test
   void one_query_follows_every_kind_of_change() throws Exception {
     try (ConsulServers servers = servers();
-        ConsulCatalog catalog =
-            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
+        CatalogFront catalog =
+            CatalogFront.of(
+                servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
       ServiceView untouched = current(catalog, "s0");
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 
@@ -118,7 +120,7 @@ final class LargeCatalogInteropTest {
   @Test
   void many_lookups_switch_to_one_query() throws Exception {
     try (ConsulServers servers = servers();
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
       IntStream.range(0, 300).forEach(i -> catalog.lookup("s" + i));
       for (int i = 0; i < 300; i++) {

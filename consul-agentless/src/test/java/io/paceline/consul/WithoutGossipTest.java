@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -51,8 +52,9 @@ final class WithoutGossipTest {
       String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
           ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()));
-          ConsulCatalog catalog =
-              ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("web").build())) {
+          CatalogFront catalog =
+              CatalogFront.of(
+                  servers.startCatalog(ConsulCatalogConfig.builder().services("web").build()))) {
         catalog.ready().get(60, SECONDS);
         assertThat(catalog.lookup("web").entries()).hasSize(1);
       }

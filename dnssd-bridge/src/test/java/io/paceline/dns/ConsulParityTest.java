@@ -19,7 +19,8 @@ import org.xbill.DNS.Section;
 /** The recorded responses of a Consul server against Paceline's, with the same catalog. */
 class ConsulParityTest {
   private final WireExchange paceline =
-      new WireExchange(DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load());
+      new WireExchange(
+          DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load().front());
 
   @TestFactory
   Stream<DynamicTest> every_recorded_query_is_answered_as_by_consul_but_for_the_listed_fields() {
@@ -80,7 +81,7 @@ class ConsulParityTest {
     var likeConsul = ResponseConfig.builder().recordLimit(3).truncation(false).build();
     var exchange =
         new WireExchange(
-            DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load());
+            DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load().front());
     Message response = RecordedResponse.resolve(exchange, "many.service.consul SRV");
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
     assertThat(response.getSection(Section.ADDITIONAL)).hasSize(3);

@@ -4,6 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,8 @@ import java.util.Map;
 public final class ConsulVectorCatalog {
   private ConsulVectorCatalog() {}
 
-  public static FixedCatalog load() {
-    FixedCatalog catalog = new FixedCatalog();
+  public static FakeSource load() {
+    FakeSource catalog = new FakeSource();
     nodes(catalog);
     web(catalog);
     catalog
@@ -32,7 +33,7 @@ public final class ConsulVectorCatalog {
     return catalog;
   }
 
-  private static void nodes(FixedCatalog catalog) {
+  private static void nodes(FakeSource catalog) {
     Map<String, String> n1 = new LinkedHashMap<>();
     n1.put("rack", "r1");
     n1.put("rfc1035-x", "y");
@@ -51,7 +52,7 @@ public final class ConsulVectorCatalog {
         .node("srv1", "127.0.0.1", srv1);
   }
 
-  private static void web(FixedCatalog catalog) {
+  private static void web(FakeSource catalog) {
     ServiceInstance.Builder web = at("web", "n1");
     catalog
         .instance(web.id("A").address("10.0.0.5").port(8080).tags("v2").weights(Weights.of(10, 1)))

@@ -7,6 +7,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ class DigTest {
   private final DnsServer server = startServer();
 
   private static DnsServer startServer() {
-    FixedCatalog catalog = ConsulVectorCatalog.load();
+    FakeSource catalog = ConsulVectorCatalog.load();
     catalog.instance(
         ServiceInstance.builder("web")
             .id("A")
@@ -39,7 +40,7 @@ class DigTest {
             .browsingDomains(List.of("svc.example"))
             .build();
     try {
-      return DnsServer.start(config, catalog);
+      return DnsServer.start(config, catalog.front());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

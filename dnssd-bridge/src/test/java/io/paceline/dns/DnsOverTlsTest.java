@@ -218,7 +218,7 @@ class DnsOverTlsTest {
 
   private DnsServer start(NettyTransport transport) throws IOException {
     DnsConfig config = DnsConfig.builder().bind(ANY_PORT).tls(tls.build()).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load(), transport);
+    return DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
   }
 
   /** The handshake begins with the first use. */

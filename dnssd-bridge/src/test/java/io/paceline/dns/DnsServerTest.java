@@ -18,6 +18,7 @@ import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.testing.Interop;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -59,7 +60,8 @@ class DnsServerTest {
   private static void assertAnswersByUdpAndTcp(String address, NettyTransport transport)
       throws IOException {
     DnsConfig config = config(address).build();
-    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load(), transport)) {
+    try (DnsServer server =
+        DnsServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
       byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
       assertThat(udp(server, query).getSection(Section.ADDITIONAL)).hasSize(3);
@@ -75,13 +77,14 @@ class DnsServerTest {
   @MethodSource(ALL_TRANSPORTS)
   void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it(
       NettyTransport transport) throws IOException {
-    FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
+    FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     for (int i = 0; i < 90; i++) {
       catalog.instance(
           ServiceInstance.builder("web").node("n1").id("i" + i).address("10.0.1." + i).port(i));
     }
     for (String address : List.of("127.0.0.1", "::1")) {
-      try (DnsServer server = DnsServer.start(config(address).build(), catalog, transport)) {
+      try (DnsServer server =
+          DnsServer.start(config(address).build(), catalog.front(), transport)) {
         Message whole = udp(server, WireExchange.query("web.service.consul", Type.SRV, 65_535));
         assertThat(whole.getSection(Section.ANSWER)).hasSize(90);
         assertThat(whole.getSection(Section.ADDITIONAL)).hasSize(91);
@@ -98,7 +101,7 @@ class DnsServerTest {
     int queries = 100;
     List<DatagramSocket> clients = new ArrayList<>();
     try (DnsServer server =
-        DnsServer.start(config("::").build(), ConsulVectorCatalog.load(), transport)) {
+        DnsServer.start(config("::").build(), ConsulVectorCatalog.load().front(), transport)) {
       for (int c = 0; c < 4; c++) {
         DatagramSocket client = new DatagramSocket();
         clients.add(client);
@@ -131,7 +134,7 @@ class DnsServerTest {
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
     try (DnsServer first = start(transport, ClientLimits.builder().build())) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
-      assertThatThrownBy(() -> DnsServer.start(same, new FixedCatalog(), transport))
+      assertThatThrownBy(() -> DnsServer.start(same, new FakeSource().front(), transport))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
     }
@@ -150,14 +153,15 @@ class DnsServerTest {
       assertThat(readEnd(open)).isTrue();
     }
     DnsConfig again = DnsConfig.builder().bind(address).build();
-    DnsServer.start(again, new FixedCatalog(), transport).close();
+    DnsServer.start(again, new FakeSource().front(), transport).close();
   }
 
   @EachTransport
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer full = start(transport, ClientLimits.builder().build())) {
-      try (DnsServer empty = DnsServer.start(config("127.0.0.1").build(), new FixedCatalog())) {
+      try (DnsServer empty =
+          DnsServer.start(config("127.0.0.1").build(), new FakeSource().front())) {
         assertThat(udp(empty, query).getRcode()).isEqualTo(Rcode.NXDOMAIN);
       }
       assertThat(udp(full, query).getRcode()).isEqualTo(Rcode.NOERROR);
@@ -178,7 +182,7 @@ class DnsServerTest {
     destinations.add(InetAddress.getLoopbackAddress());
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer server =
-        DnsServer.start(config("0.0.0.0").build(), ConsulVectorCatalog.load(), transport)) {
+        DnsServer.start(config("0.0.0.0").build(), ConsulVectorCatalog.load().front(), transport)) {
       for (InetAddress each : destinations) {
         try (var client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
           client.setSoTimeout(TIMEOUT_MILLIS);

@@ -9,6 +9,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +35,7 @@ class DocumentedClientsInteropTest {
   private static final String FIRST = "127.0.0.2";
   private static final String SECOND = "127.0.0.3";
 
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", FIRST, Map.of());
+  private final FakeSource catalog = new FakeSource().node("n1", FIRST, Map.of());
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private int dnsPort;
 
@@ -43,7 +44,7 @@ class DocumentedClientsInteropTest {
   @BeforeEach
   void start() throws IOException {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    DnsServer server = DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog);
+    DnsServer server = DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front());
     started.push(server);
     dnsPort = server.address().getPort();
   }

@@ -10,6 +10,7 @@ import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,13 +57,13 @@ class ForwarderTest {
             .bind(anyPort)
             .tls(DnsTlsConfig.builder(files.certificate(), files.key()).bind(anyPort).build())
             .build();
-    FixedCatalog catalog = ConsulVectorCatalog.load();
+    FakeSource catalog = ConsulVectorCatalog.load();
     for (int i = 0; i < 500; i++) {
       String address = "10.2." + i / 200 + "." + (1 + i % 200);
       catalog.instance(
           ServiceInstance.builder("large").node("n1").id("i" + i).address(address).port(i));
     }
-    server = DnsServer.start(config, catalog);
+    server = DnsServer.start(config, catalog.front());
   }
 
   @AfterEach

@@ -52,10 +52,10 @@ class GossipCatalogDnsTest {
       queried.catalog().watch("web", event -> responses.add(resolve(server, event)), Runnable::run);
       assertThat(next(responses).getRcode()).as("before").isEqualTo(Rcode.NXDOMAIN);
       for (int port = 1_001; port <= 1_005; port++) {
-        owner.catalog().register(web(port)).join();
+        owner.registry().register(web(port)).join();
         assertThat(ports(next(responses))).containsExactly(port);
       }
-      owner.catalog().deregister("web").join();
+      owner.registry().deregister("web").join();
       assertThat(next(responses).getRcode()).isEqualTo(Rcode.NXDOMAIN);
     }
   }

@@ -7,6 +7,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** HAProxy fills the servers of a backend from SRV records: {@code server-template}. */
 @Interop
 class HaproxyTest {
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", "127.0.0.1", Map.of());
+  private final FakeSource catalog = new FakeSource().node("n1", "127.0.0.1", Map.of());
 
   @TempDir Path folder;
 
@@ -45,7 +46,8 @@ class HaproxyTest {
   void servers_appear_with_their_weight_and_disappear() throws Exception {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     catalog.instance(web(9_001, 256)).instance(web(9_002, 512));
-    try (DnsServer server = DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog)) {
+    try (DnsServer server =
+        DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
       Process haproxy = start(server.address().getPort());
       try {
         awaitServers(List.of("9001 1", "9002 2"));
@@ -70,7 +72,8 @@ class HaproxyTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     IntStream.range(9_001, 9_501)
         .forEach(port -> catalog.instance(web(port, 1).address("127.0.0." + port % 200)));
-    try (DnsServer server = DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog)) {
+    try (DnsServer server =
+        DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
       Process haproxy = start(server.address().getPort());
       try {
         Awaitility.await()

@@ -27,7 +27,8 @@ class KdigTest {
     var tls = DnsTlsConfig.builder(files.certificate(), files.key()).bind(anyPort).build();
     try (DnsServer server =
         DnsServer.start(
-            DnsConfig.builder().bind(anyPort).tls(tls).build(), ConsulVectorCatalog.load())) {
+            DnsConfig.builder().bind(anyPort).tls(tls).build(),
+            ConsulVectorCatalog.load().front())) {
       String output =
           Output.of(
               List.of(
@@ -53,7 +54,7 @@ class KdigTest {
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .build();
-    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load())) {
+    try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front())) {
       String port = String.valueOf(server.address().getPort());
       String output =
           Output.of(

@@ -5,6 +5,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.NettyTransports;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -35,13 +36,13 @@ final class LaterAddresses {
     String ip = args[0];
     run(ip, "link", "add", "one", "type", "veth", "peer", "name", "other");
     run(ip, "link", "set", "one", "up");
-    var catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
+    var catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     catalog.instance(ServiceInstance.builder("web").node("n1").port(80));
     int number = 0;
     for (NettyTransport transport : NettyTransports.all()) {
       number++;
       DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("::", 0)).build();
-      try (DnsServer server = DnsServer.start(config, catalog, transport)) {
+      try (DnsServer server = DnsServer.start(config, catalog.front(), transport)) {
         int port = server.address().getPort();
         for (String address : List.of("10.9.0." + number, "10.9.1." + number)) {
           run(ip, "address", "add", address + "/32", "dev", "lo");

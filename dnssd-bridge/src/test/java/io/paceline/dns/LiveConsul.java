@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,7 @@ final class LiveConsul implements AutoCloseable {
   LiveConsul() throws IOException {}
 
   /** Registers everything but the server itself. */
-  void register(FixedCatalog catalog) throws IOException {
+  void register(FakeSource catalog) throws IOException {
     for (NodeEntry node : catalog.snapshot().nodes()) {
       if (!node.name().equals("srv1")) {
         put(object(node(node), "\"NodeMeta\":" + map(node.meta())));

@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,12 @@ class LiveConsulInteropTest {
 
   @Test
   void live_consul_and_paceline_differ_only_in_the_listed_fields() throws Exception {
-    FixedCatalog catalog = ConsulVectorCatalog.load();
+    FakeSource catalog = ConsulVectorCatalog.load();
     try (LiveConsul consul = new LiveConsul()) {
       consul.register(catalog);
       ServiceInstance.Builder itself = ServiceInstance.builder("consul").port(0).node("srv1");
       catalog.instance(itself.port(consul.serverPort));
-      var paceline = new WireExchange(DnsConfig.builder().node("srv1").build(), catalog);
+      var paceline = new WireExchange(DnsConfig.builder().node("srv1").build(), catalog.front());
       Map<String, Object> different = new LinkedHashMap<>();
       for (ConsulVector vector : ConsulVector.all()) {
         String query = vector.query();

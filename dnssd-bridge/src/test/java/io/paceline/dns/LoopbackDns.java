@@ -25,7 +25,7 @@ public final class LoopbackDns {
 
   public static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
     DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load(), transport);
+    return DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
   }
 
   public static boolean readEnd(Socket socket) {

@@ -24,7 +24,8 @@ class PlainClientsTest {
   private static DnsServer start() {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
-      return DnsServer.start(DnsConfig.builder().bind(bind).build(), ConsulVectorCatalog.load());
+      return DnsServer.start(
+          DnsConfig.builder().bind(bind).build(), ConsulVectorCatalog.load().front());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

@@ -64,7 +64,8 @@ class ResolvedTlsInteropTest {
               .bind(new InetSocketAddress("10.0.0.1", DnsTlsConfig.DEFAULT_PORT))
               .build();
       try (DnsServer server =
-          DnsServer.start(DnsConfig.builder().tls(tls).build(), ConsulVectorCatalog.load())) {
+          DnsServer.start(
+              DnsConfig.builder().tls(tls).build(), ConsulVectorCatalog.load().front())) {
         System.out.println("listening");
         System.in.readAllBytes();
         System.out.println("handshakes: " + server.statistics().tlsHandshakes() + ".");

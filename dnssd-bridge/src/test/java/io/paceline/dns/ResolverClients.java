@@ -3,6 +3,7 @@ package io.paceline.dns;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +31,8 @@ final class ResolverClients {
     serve(web, "/", "hello\n");
     serve(web, "/metrics", "web_requests_total 7\n");
     web.start();
-    FixedCatalog catalog =
-        new FixedCatalog()
+    FakeSource catalog =
+        new FakeSource()
             .node("n1", "127.0.0.1", Map.of())
             .node("n6", "2001:db8::6", Map.of())
             .instance(ServiceInstance.builder("web").node("n1").port(web.getAddress().getPort()))
@@ -40,7 +41,7 @@ final class ResolverClients {
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53))
             .build();
-    try (DnsServer server = DnsServer.start(config, catalog)) {
+    try (DnsServer server = DnsServer.start(config, catalog.front())) {
       print("getent web", List.of("getent", "ahosts", "web.service.consul"));
       print("getent six", List.of("getent", "ahosts", "six.service.consul"));
       print("getent nosuch", List.of("getent", "ahosts", "nosuch.service.consul"));

@@ -1,19 +1,20 @@
 package io.paceline.examples;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.GossipCatalog;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,15 +35,14 @@ public final class CatalogExample {
   public static void main(String[] args) throws Exception {
     GossipConfig config = GossipConfig.lan("orders-1").seeds(args).build();
     try (GossipNode node = GossipNode.start(config)) {
-      GossipCatalog catalog = node.catalog();
-      register(catalog);
-      read(catalog);
+      register(node.registry());
+      read(node.catalog());
       choose(node);
-      drain(catalog);
+      drain(node.registry());
     }
   }
 
-  private static void register(GossipCatalog catalog) {
+  private static void register(ServiceRegistry registry) {
     // region register
     ServiceInstance orders =
         ServiceInstance.builder("orders")
@@ -53,7 +53,7 @@ public final class CatalogExample {
             .weights(Weights.of(10, 1)) // traffic weights: passing, warning
             .warmUp(Duration.ofMinutes(1)) // the share grows over this time
             .build();
-    catalog.register(orders).join();
+    registry.register(orders).join();
     // endregion
 
     // region check
@@ -72,13 +72,13 @@ public final class CatalogExample {
                         : CheckResult.warning("the heap is nearly full"))
             .build();
     HealthCheck ttl = HealthCheck.ttl(Duration.ofSeconds(30)).build();
-    catalog.register(orders, List.of(http, heap, ttl)).join();
+    registry.register(orders, List.of(http, heap, ttl)).join();
 
-    catalog.report("orders-1", "ttl", CheckResult.passing("42 orders done")).join();
+    registry.report("orders-1", "ttl", CheckResult.passing("42 orders done")).join();
     // endregion
   }
 
-  private static void read(GossipCatalog catalog) {
+  private static void read(ServiceCatalog catalog) {
     // region read
     ServiceView passing =
         catalog.lookup(
@@ -95,7 +95,7 @@ public final class CatalogExample {
 
   private static void choose(GossipNode node) throws InterruptedException {
     // region choose
-    ServiceChooser billing = node.catalog().chooser("billing").zone("eu-1a").build();
+    ServiceChooser billing = node.chooser("billing").zone("eu-1a").build();
     // endregion
     billing.choose().ifPresent(CatalogExample::report);
     try {
@@ -128,11 +128,11 @@ public final class CatalogExample {
     // endregion
   }
 
-  private static void drain(GossipCatalog catalog) {
+  private static void drain(ServiceRegistry registry) {
     // region drain
-    catalog.drain("orders-1", Duration.ofSeconds(30)).join(); // peers send it no new work
+    registry.drain("orders-1", Duration.ofSeconds(30)).join(); // peers send it no new work
     // … finish what is under way …
-    catalog.deregister("orders-1").join();
+    registry.deregister("orders-1").join();
     // endregion
   }
 }

@@ -1,8 +1,8 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -21,7 +21,7 @@ public final class ConsulExample {
     Runtime.getRuntime().addShutdownHook(new Thread(registration::onInterrupt)); // for SIGTERM
     registration.register(ServiceInstance.builder("web").port(8080).tags("v2").build());
 
-    ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    ServiceCatalog catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     catalog.load("db").thenRun(() -> System.out.println(catalog.lookup("db")));
     // endregion
     Thread.currentThread().join();

@@ -37,7 +37,7 @@ final class HttpServerProcess implements AutoCloseable {
     GossipNode node =
         GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(args[1]).build());
     int port = server.getAddress().getPort();
-    node.catalog().register(ServiceInstance.builder("orders").port(port).build()).join();
+    node.registry().register(ServiceInstance.builder("orders").port(port).build()).join();
     System.out.println(name + " is up");
     Thread.currentThread().join(); // until it is killed
   }

@@ -26,7 +26,7 @@ public final class MdnsExample {
             .browse(List.of("_ipp._tcp")) // service types to import into the catalog
             .build();
     try (MdnsBridge bridge =
-        MdnsBridge.start(config, node.name(), node.catalog(), node.catalog())) {
+        MdnsBridge.start(config, node.name(), node.catalog(), node.registry())) {
       System.out.println(bridge.status());
       Thread.currentThread().join(); // until the process is stopped
     }

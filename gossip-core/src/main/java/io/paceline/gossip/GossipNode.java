@@ -3,11 +3,14 @@ package io.paceline.gossip;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
@@ -275,9 +278,45 @@ public final class GossipNode implements AutoCloseable {
     return Members.find(members(), name);
   }
 
-  /** The shared service catalog. Once the node is closed, it rejects lookups. */
-  public GossipCatalog catalog() {
-    return catalog;
+  /**
+   * Returns the service catalog that the Paceline members of the cluster share. It omits the
+   * services of members that have failed or left. Once the node is closed, it rejects lookups.
+   */
+  public ServiceCatalog catalog() {
+    return catalog.front();
+  }
+
+  /** Returns the registry of the services that this node owns. */
+  public ServiceRegistry registry() {
+    return catalog.registry();
+  }
+
+  /**
+   * Returns a builder for a chooser of a service's instances. It is preconfigured with the {@link
+   * #roundTrips}, and with this node's name for subsetting large services.
+   */
+  public ServiceChooser.Builder chooser(String service) {
+    return catalog.chooser(service);
+  }
+
+  /**
+   * Returns the estimated round trips from this node to its peers, from network coordinates
+   * (Vivaldi). While in use, they are at most a second old. There is no estimate for a peer that
+   * has not acked a ping from this node, or that does not run Serf. A closed node keeps its last
+   * estimates.
+   */
+  public RoundTrips roundTrips() {
+    return roundTrips(name());
+  }
+
+  /**
+   * Returns the estimated round trips from another member, using the coordinates known to this
+   * node. There are no estimates if that member is unknown or has not acked a ping from this node.
+   *
+   * @param member the member's exact name
+   */
+  public RoundTrips roundTrips(String member) {
+    return catalog.roundTrips(member);
   }
 
   /**
@@ -453,12 +492,12 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Leaves gracefully: it {@linkplain GossipCatalog#drainAll drains} the local services, and peers
-   * then show this member as left, not failed. The future completes when the leave has been
+   * Leaves gracefully: it {@linkplain ServiceRegistry#drainAll drains} the local services, and
+   * peers then show this member as left, not failed. The future completes when the leave has been
    * broadcast (best effort). The node keeps responding and must still be closed.
    */
   public CompletableFuture<Void> leave() {
-    return catalog
+    return registry()
         .drainAll()
         .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
         .thenCompose(left -> left);
@@ -551,7 +590,7 @@ public final class GossipNode implements AutoCloseable {
 
   private void drainAndWait() throws InterruptedException {
     try {
-      catalog
+      registry()
           .drainAll()
           .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {

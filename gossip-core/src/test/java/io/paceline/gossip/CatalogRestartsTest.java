@@ -86,12 +86,12 @@ final class CatalogRestartsTest {
         String id = "s" + random.nextInt(20);
         if (own.contains(id) && random.nextBoolean()) {
           own.remove(id);
-          changes.add(running.get(node).catalog().deregister(id));
+          changes.add(running.get(node).registry().deregister(id));
         } else {
           own.add(id);
           ServiceInstance web =
               ServiceInstance.builder("web").id(id).port(1 + random.nextInt(60_000)).build();
-          changes.add(running.get(node).catalog().register(web));
+          changes.add(running.get(node).registry().register(web));
         }
       }
     }
@@ -113,7 +113,7 @@ final class CatalogRestartsTest {
   }
 
   private int port(int index, String id) {
-    return running.get(index).catalog().registrations().stream()
+    return running.get(index).registry().registrations().stream()
         .filter(instance -> instance.id().equals(id))
         .findFirst()
         .orElseThrow()

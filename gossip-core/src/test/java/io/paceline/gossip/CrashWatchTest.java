@@ -28,7 +28,7 @@ class CrashWatchTest {
   void a_watch_outlasts_the_stream_timeout_and_its_end_hides_the_instances() throws IOException {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
-    b.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    b.registry().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitWatches(a, 1);
     Duration streamTimeout = config("a").build().tuning().streamTimeout();

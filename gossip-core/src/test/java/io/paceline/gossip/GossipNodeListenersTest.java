@@ -124,7 +124,7 @@ final class GossipNodeListenersTest {
     await()
         .atMost(PATIENCE)
         .until(() -> good.stream().anyMatch(event -> event.member().name().equals("b")));
-    a.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    a.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(b, "web", "a/web");
     never.countDown();
   }
@@ -147,9 +147,9 @@ final class GossipNodeListenersTest {
     Subscription watch = b.catalog().watch("web", events::add, executor);
 
     assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Current.class);
-    a.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    a.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Registered.class);
-    a.catalog().deregister("web").join();
+    a.registry().deregister("web").join();
     assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Deregistered.class);
     watch.close();
   }

@@ -125,7 +125,7 @@ final class GossipNodeTest {
     GossipNode c = nodes.start(config("c"), a);
     ServiceInstance web = ServiceInstance.builder("web").id("web-1").port(8080).tags("v2").build();
 
-    a.catalog().register(web).join();
+    a.registry().register(web).join();
 
     assertThat(instances(a, "web")).containsExactly("a/web-1");
     awaitInstances(b, "web", "a/web-1");
@@ -135,8 +135,8 @@ final class GossipNodeTest {
     assertThat(entry.instance().port()).isEqualTo(8080);
     assertThat(entry.node().name()).isEqualTo("a");
 
-    assertThat(a.catalog().deregister("web-1").join()).isTrue();
-    assertThat(a.catalog().deregister("web-1").join()).isFalse();
+    assertThat(a.registry().deregister("web-1").join()).isTrue();
+    assertThat(a.registry().deregister("web-1").join()).isFalse();
     awaitInstances(b, "web");
     awaitInstances(c, "web");
   }
@@ -145,7 +145,7 @@ final class GossipNodeTest {
   void services_of_a_node_that_leaves_vanish_and_it_is_shown_as_left() throws IOException {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
-    b.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    b.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(a, "web", "b/web");
 
     b.leave().orTimeout(30, TimeUnit.SECONDS).join();
@@ -160,7 +160,7 @@ final class GossipNodeTest {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
     GossipNode c = nodes.start(config("c"), a);
-    b.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    b.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitStatus(b, c, MemberStatus.ALIVE);
 

@@ -50,7 +50,7 @@ class NameLossTest {
         assertThat(losses.winners()).containsExactly(winner);
         assertThat(second.nameConflictWinner()).contains(winner);
         ServiceInstance web = ServiceInstance.builder("web").port(80).build();
-        assertThatThrownBy(() -> second.catalog().register(web).join())
+        assertThatThrownBy(() -> second.registry().register(web).join())
             .hasRootCauseInstanceOf(IllegalStateException.class)
             .hasMessageContaining(
                 "the name \"twin\" belongs to the process at " + PeerAddress.of(winner));

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -79,7 +79,7 @@ final class NodeCatalogTest {
     GossipNode peer = peerOf(owner);
     int port = Ports.free();
     HealthCheck check = HealthCheck.tcp("127.0.0.1", port).interval(OFTEN).build();
-    owner.catalog().register(web(), List.of(check)).join();
+    owner.registry().register(web(), List.of(check)).join();
     awaitHealth(peer, HealthStatus.CRITICAL, "refused");
 
     ServerSocket listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -95,11 +95,11 @@ final class NodeCatalogTest {
   void a_service_reports_to_its_ttl_check() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     HealthCheck ttl = HealthCheck.ttl(Duration.ofMinutes(1)).build();
-    owner.catalog().register(web(), List.of(ttl)).join();
+    owner.registry().register(web(), List.of(ttl)).join();
     awaitHealth(owner, HealthStatus.CRITICAL, "");
-    owner.catalog().report("web", "ttl", CheckResult.warning("half full")).join();
+    owner.registry().report("web", "ttl", CheckResult.warning("half full")).join();
     awaitHealth(owner, HealthStatus.WARNING, "half full");
-    CompletableFuture<Void> wrong = owner.catalog().report("web", "other", CheckResult.PASSING);
+    CompletableFuture<Void> wrong = owner.registry().report("web", "other", CheckResult.PASSING);
     assertThatThrownBy(wrong::get)
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("no TTL check \"other\"");
@@ -113,24 +113,24 @@ final class NodeCatalogTest {
             .interval(OFTEN)
             .deregisterAfter(OFTEN)
             .build();
-    owner.catalog().register(web(), List.of(check)).join();
+    owner.registry().register(web(), List.of(check)).join();
     await().until(() -> owner.catalog().lookup("web").isEmpty());
-    assertThat(owner.catalog().registrations()).isEmpty();
+    assertThat(owner.registry().registrations()).isEmpty();
   }
 
   @Test
   void results_and_changes_of_one_service_do_not_undo_each_other() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     HealthCheck ttl = HealthCheck.ttl(Duration.ofMinutes(1)).build();
-    owner.catalog().register(web(), List.of(ttl)).join();
+    owner.registry().register(web(), List.of(ttl)).join();
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       String tag = "t" + i;
       HealthStatus status = i % 2 == 0 ? HealthStatus.WARNING : HealthStatus.PASSING;
-      all.add(owner.catalog().report("web", "ttl", CheckResult.of(status, tag)));
+      all.add(owner.registry().report("web", "ttl", CheckResult.of(status, tag)));
       all.add(
           owner
-              .catalog()
+              .registry()
               .update(
                   "web",
                   old -> {
@@ -141,21 +141,21 @@ final class NodeCatalogTest {
     }
     all.forEach(CompletableFuture::join);
     awaitHealth(owner, HealthStatus.PASSING, "t199");
-    ServiceInstance instance = owner.catalog().registrations().get(0);
+    ServiceInstance instance = owner.registry().registrations().get(0);
     assertThat(instance.tags()).hasSize(200).doesNotHaveDuplicates();
   }
 
   @Test
   void changes_of_a_service_are_made_in_the_order_of_the_calls() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
-    owner.catalog().register(web()).join();
+    owner.registry().register(web()).join();
     List<CompletableFuture<Void>> changes = new ArrayList<>();
     for (int i = 1; i <= 500; i++) {
       int port = i;
-      changes.add(owner.catalog().update("web", old -> old.toBuilder().port(port).build()));
+      changes.add(owner.registry().update("web", old -> old.toBuilder().port(port).build()));
     }
     changes.forEach(CompletableFuture::join);
-    assertThat(owner.catalog().registrations())
+    assertThat(owner.registry().registrations())
         .singleElement()
         .extracting(ServiceInstance::port)
         .isEqualTo(500);
@@ -165,21 +165,21 @@ final class NodeCatalogTest {
   void reregistering_without_checks_stops_the_previous_checks() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     HealthCheck ttl = HealthCheck.ttl(Duration.ofMinutes(1)).build();
-    owner.catalog().register(web(), List.of(ttl)).join();
-    owner.catalog().register(web()).join();
+    owner.registry().register(web(), List.of(ttl)).join();
+    owner.registry().register(web()).join();
     assertThat(owner.catalog().lookup("web").entries().get(0).instance().checks()).isEmpty();
-    assertThatThrownBy(() -> owner.catalog().report("web", "ttl", CheckResult.PASSING).join())
+    assertThatThrownBy(() -> owner.registry().report("web", "ttl", CheckResult.PASSING).join())
         .hasMessageContaining("no TTL check");
   }
 
   @Test
   void a_drained_service_is_shown_and_not_chosen() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
-    owner.catalog().register(web()).join();
-    owner.catalog().register(web().toBuilder().id("web-2").build()).join();
-    ServiceChooser chooser = owner.catalog().chooser("web").build();
+    owner.registry().register(web()).join();
+    owner.registry().register(web().toBuilder().id("web-2").build()).join();
+    ServiceChooser chooser = owner.chooser("web").build();
     assertThat(chooser.selection().size()).isEqualTo(2);
-    owner.catalog().drain("web", Duration.ofMinutes(1)).join();
+    owner.registry().drain("web", Duration.ofMinutes(1)).join();
     assertThat(owner.catalog().lookup("web").entries()).hasSize(2);
     for (int i = 0; i < 20; i++) {
       assertThat(chooser.choose().map(Chosen::entry).orElseThrow().instance().id())
@@ -190,30 +190,30 @@ final class NodeCatalogTest {
   @Test
   void rejects_an_update_of_an_unknown_service_or_of_an_id() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
-    assertThatThrownBy(() -> owner.catalog().drain("web", Duration.ofMinutes(1)).join())
+    assertThatThrownBy(() -> owner.registry().drain("web", Duration.ofMinutes(1)).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"web\"");
-    owner.catalog().register(web()).join();
+    owner.registry().register(web()).join();
     assertThatThrownBy(
-            () -> owner.catalog().update("web", old -> old.toBuilder().id("x").build()).join())
+            () -> owner.registry().update("web", old -> old.toBuilder().id("x").build()).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("must keep its id");
     List<HealthCheck> twice =
         List.of(HealthCheck.ttl(OFTEN).build(), HealthCheck.ttl(OFTEN).build());
-    assertThatThrownBy(() -> owner.catalog().register(web(), twice))
+    assertThatThrownBy(() -> owner.registry().register(web(), twice))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
   void an_oversized_registration_fails_with_its_size_and_changes_nothing() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
-    owner.catalog().register(web()).join();
+    owner.registry().register(web()).join();
     ServiceInstance large = web().toBuilder().meta(Map.of("k", "x".repeat(32_768))).build();
-    assertThatThrownBy(() -> owner.catalog().register(large).join())
+    assertThatThrownBy(() -> owner.registry().register(large).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"web\" takes 327")
         .hasMessageContaining("at most 32768");
-    assertThat(owner.catalog().registrations()).containsExactly(shown(owner));
+    assertThat(owner.registry().registrations()).containsExactly(shown(owner));
     assertThat(shown(owner).meta()).isEmpty();
   }
 
@@ -224,15 +224,15 @@ final class NodeCatalogTest {
   @Test
   void a_lookup_after_ready_finds_what_was_registered_before_the_join() throws IOException {
     GossipNode owner = start("owner", Optional.empty());
-    owner.catalog().register(web()).join();
-    GossipCatalog catalog = peerOf(owner).catalog();
+    owner.registry().register(web()).join();
+    ServiceCatalog catalog = peerOf(owner).catalog();
     assertThat(catalog.ready()).succeedsWithin(PATIENCE);
     assertThat(catalog.lookup("web").entries()).hasSize(1);
   }
 
   @Test
   void load_waits_while_a_seed_is_tried_and_not_after_it_has_failed() throws IOException {
-    GossipCatalog catalog;
+    ServiceCatalog catalog;
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();
       nodes.add(GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build()));
@@ -256,8 +256,8 @@ final class NodeCatalogTest {
   @Test
   void a_lookup_at_a_running_node_allocates_nothing() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
-    owner.catalog().register(web()).join();
-    GossipCatalog catalog = owner.catalog();
+    owner.registry().register(web()).join();
+    ServiceCatalog catalog = owner.catalog();
     Callable<Boolean> lookups =
         () -> {
           boolean found = true;
@@ -275,20 +275,20 @@ final class NodeCatalogTest {
     ServiceInstance warming = web().toBuilder().warmUp(Duration.ofMinutes(5)).build();
     GossipNode owner = start("owner", Optional.of(directory));
     long before = System.currentTimeMillis();
-    owner.catalog().register(warming).join();
-    long started = owner.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli();
+    owner.registry().register(warming).join();
+    long started = owner.registry().registrations().get(0).startedAt().orElseThrow().toEpochMilli();
     assertThat(started).isBetween(before, System.currentTimeMillis());
-    owner.catalog().register(warming.toBuilder().tags("v2").build()).join();
-    assertThat(owner.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
+    owner.registry().register(warming.toBuilder().tags("v2").build()).join();
+    assertThat(owner.registry().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
         .isEqualTo(started);
     owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
-    await().until(() -> !again.catalog().registrations().isEmpty());
-    assertThat(again.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
+    await().until(() -> !again.registry().registrations().isEmpty());
+    assertThat(again.registry().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
         .isEqualTo(started);
     long restart = System.currentTimeMillis();
-    again.catalog().register(warming).join();
-    assertThat(again.catalog().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
+    again.registry().register(warming).join();
+    assertThat(again.registry().registrations().get(0).startedAt().orElseThrow().toEpochMilli())
         .isGreaterThanOrEqualTo(restart);
   }
 
@@ -297,13 +297,13 @@ final class NodeCatalogTest {
       throws Exception {
     HealthCheck ttl = HealthCheck.ttl(Duration.ofMinutes(1)).build();
     GossipNode owner = start("owner", Optional.of(directory));
-    owner.catalog().register(web(), List.of(ttl)).join();
-    owner.catalog().report("web", "ttl", CheckResult.passing("fine")).join();
+    owner.registry().register(web(), List.of(ttl)).join();
+    owner.registry().report("web", "ttl", CheckResult.passing("fine")).join();
     assertThat(shown(owner).health()).isEqualTo(HealthStatus.PASSING);
     owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
     assertThat(shown(again).check("ttl").orElseThrow().output()).isEqualTo("fine");
-    again.catalog().report("web", "ttl", CheckResult.warning("slow")).join();
+    again.registry().report("web", "ttl", CheckResult.warning("slow")).join();
     assertThat(shown(again).health()).isEqualTo(HealthStatus.WARNING);
   }
 
@@ -315,7 +315,7 @@ final class NodeCatalogTest {
     HealthCheck check = HealthCheck.callback(() -> CheckResult.PASSING).interval(OFTEN).build();
     ServiceInstance instance = web().toBuilder().checks(List.of(noted)).build();
     GossipNode owner = start("owner", Optional.of(directory));
-    owner.catalog().register(instance, List.of(check)).join();
+    owner.registry().register(instance, List.of(check)).join();
     awaitPassing(owner);
     owner.abort();
     GossipNode again = start("owner", Optional.of(directory));
@@ -323,7 +323,7 @@ final class NodeCatalogTest {
     assertThat(checks.get(0)).isEqualTo(noted);
     assertThat(checks.get(1).status()).isEqualTo(HealthStatus.CRITICAL);
     assertThat(checks.get(1).output()).isEqualTo("not checked since the restart");
-    again.catalog().register(instance, List.of(check)).join();
+    again.registry().register(instance, List.of(check)).join();
     awaitPassing(again);
   }
 
@@ -335,17 +335,17 @@ final class NodeCatalogTest {
   @Test
   void a_change_that_cannot_be_stored_is_not_replicated(@TempDir Path directory) throws Exception {
     GossipNode owner = start("owner", Optional.of(directory));
-    owner.catalog().register(web()).join();
+    owner.registry().register(web()).join();
     Path obstacle = Files.createDirectories(directory.resolve("registrations.new/x"));
-    assertThatThrownBy(() -> owner.catalog().register(web().toBuilder().port(81).build()).join())
+    assertThatThrownBy(() -> owner.registry().register(web().toBuilder().port(81).build()).join())
         .hasCauseInstanceOf(IOException.class)
         .hasMessageContaining("nothing was changed");
-    assertThatThrownBy(() -> owner.catalog().deregister("web").join())
+    assertThatThrownBy(() -> owner.registry().deregister("web").join())
         .hasCauseInstanceOf(IOException.class);
     assertThat(shown(owner).port()).isEqualTo(80);
-    assertThat(owner.catalog().registrations()).containsExactly(shown(owner));
+    assertThat(owner.registry().registrations()).containsExactly(shown(owner));
     Files.delete(obstacle);
-    owner.catalog().register(web().toBuilder().port(82).build()).join();
+    owner.registry().register(web().toBuilder().port(82).build()).join();
     assertThat(shown(owner).port()).isEqualTo(82);
   }
 
@@ -361,7 +361,7 @@ final class NodeCatalogTest {
                 })
             .interval(OFTEN)
             .build();
-    owner.catalog().register(web(), List.of(check)).join();
+    owner.registry().register(web(), List.of(check)).join();
     await().until(() -> !threads.isEmpty());
     assertThat(threads.get(0)).isEqualTo("paceline-threads-checks");
     owner.abort();

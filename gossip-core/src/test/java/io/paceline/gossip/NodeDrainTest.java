@@ -5,8 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.watch.CatalogRelay;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class NodeDrainTest {
 
   private GossipNode peerOf(GossipNode owner) throws IOException {
     GossipNode peer = start(config("peer"));
-    owner.catalog().register(WEB).join();
+    owner.registry().register(WEB).join();
     peer.join(List.of("127.0.0.1:" + owner.address().getPort())).join();
     await().until(() -> !peer.catalog().lookup("web").isEmpty());
     await().until(() -> owner.catalog().snapshot().freshness().isCurrent());
@@ -65,17 +66,17 @@ final class NodeDrainTest {
     GossipNode peer = peerOf(owner);
     CompletableFuture<Void> awaited = new CompletableFuture<>();
     CompletableFuture<Void> delivered = new CompletableFuture<>();
-    // Unlike a plain listener, a relay can tell that it is waited for.
-    CatalogRelay relay =
-        new CatalogRelay(
+    // Unlike a plain listener, a listener of the source can tell that it is waited for.
+    SourceListener listener =
+        new SourceListener(
             () -> {},
             () -> {
               awaited.complete(null);
               return delivered;
             });
-    (atOwner ? owner : peer).catalog().watchAll(relay);
+    CatalogFront.of((atOwner ? owner : peer).catalog()).source().subscribe(listener);
 
-    CompletableFuture<Acknowledgements> drain = owner.catalog().drain("web", MINUTE);
+    CompletableFuture<Acknowledgements> drain = owner.registry().drain("web", MINUTE);
     CompletableFuture.anyOf(awaited, drain).join();
     assertThat(drain).isNotDone();
 
@@ -88,15 +89,15 @@ final class NodeDrainTest {
     GossipNode owner = start(config("owner"));
     peerOf(owner).catalog().watchAll(snapshot -> {}, neverRun -> {});
 
-    assertThat(owner.catalog().drain("web", MINUTE).join().isComplete()).isTrue();
+    assertThat(owner.registry().drain("web", MINUTE).join().isComplete()).isTrue();
   }
 
   @Test
   void a_node_that_has_not_found_its_cluster_reports_that() throws IOException {
     GossipNode owner = start(config("owner").seeds("127.0.0.1:1"));
-    owner.catalog().register(WEB).join();
+    owner.registry().register(WEB).join();
 
-    assertThat(owner.catalog().drainAll().join().missing())
+    assertThat(owner.registry().drainAll().join().missing())
         .containsExactly("members that are out of reach");
   }
 
@@ -113,7 +114,7 @@ final class NodeDrainTest {
           }
           return CompletableFuture.completedFuture(null);
         };
-    peer.catalog().watchAll(new CatalogRelay(() -> {}, beforeAck));
+    CatalogFront.of(peer.catalog()).source().subscribe(new SourceListener(() -> {}, beforeAck));
 
     owner.close();
 
@@ -124,8 +125,8 @@ final class NodeDrainTest {
   void the_drain_of_all_services_covers_later_ones_and_ends_with_the_process(@TempDir Path data)
       throws IOException {
     GossipNode first = start(config("owner").dataDirectory(data));
-    first.catalog().drainAll().join();
-    first.catalog().register(WEB).join();
+    first.registry().drainAll().join();
+    first.registry().register(WEB).join();
     assertThat(drains(first.catalog().snapshot())).isTrue();
     first.close();
 

@@ -79,8 +79,8 @@ final class WildcardNodes {
     WanConfig wan =
         candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
     try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2").wan(wan))) {
-      far.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
-      member.wan().retain("web");
+      far.registry().register(ServiceInstance.builder("web").port(0).build()).join();
+      member.catalog().watch("web", event -> {});
       await("the member imports a service")
           .atMost(PATIENCE)
           .until(

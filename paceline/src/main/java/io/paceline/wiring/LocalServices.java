@@ -5,12 +5,13 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.concurrent.Futures;
 import io.paceline.consul.RegistrySync;
 import io.paceline.consul.cluster.Cluster;
@@ -35,7 +36,8 @@ public final class LocalServices implements Cluster, AutoCloseable {
 
   private final NodeEntry node;
   private final ClusterMember self;
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource published = new MemorySource();
+  private final CatalogFront catalog = CatalogFront.open(published);
   private final LocalRegistry registry;
 
   /**
@@ -74,7 +76,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
 
   @Override
   public ServiceCatalog catalog() {
-    return watches;
+    return catalog;
   }
 
   @Override
@@ -85,7 +87,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
   @Override
   public void close() {
     registry.close();
-    watches.close();
+    catalog.close();
   }
 
   /** Publishes in memory, and stores nothing. */
@@ -99,7 +101,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
     Owner(Supplier<ServiceCatalog> aliased) {
       this.aliased = aliased;
       snapshots.putNode(node);
-      watches.publish(snapshots.snapshot());
+      published.publish(snapshots.snapshot());
     }
 
     @Override
@@ -136,7 +138,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
         serviceById.put(instance.id(), instance.service());
         snapshots.put(ServiceEntry.of(instance, node));
       }
-      watches.publish(snapshots.snapshot());
+      published.publish(snapshots.snapshot());
       return Futures.DONE;
     }
 

@@ -13,7 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.Paceline;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.gossip.GossipNode;
@@ -35,7 +35,7 @@ final class SidecarArchitectureTest {
                                   GossipNode.class,
                                   DnsServer.class,
                                   MdnsBridge.class,
-                                  ConsulCatalog.class,
+                                  ConsulSource.class,
                                   AgentlessRegistration.class)))));
 
   /** Endpoints read services from the agent's one catalog. */

@@ -5,9 +5,10 @@ import static java.util.stream.Collectors.toMap;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.engine.CatalogFreshness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +67,10 @@ final class Convergence {
     // The engine's thread publishes the members first, and then the catalog that goes with them.
     TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
     Freshness freshness = observer.paceline().node().catalog().snapshot().freshness();
-    if (CatalogFreshness.isArriving(freshness)) {
+    if (Cause.LOADING.explains(freshness)) {
       differences.add("the catalog of %s is %s".formatted(observer, freshness));
     }
-    observer.paceline().catalog().caughtUp().join();
+    CatalogFront.of(observer.paceline().catalog()).source().caughtUp().join();
   }
 
   private void expectDown(TestNode node, String reason) {

@@ -1,9 +1,10 @@
 package io.paceline.testkit;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.node.NodeCatalog;
+import io.paceline.gossip.node.GossipSource;
 import io.paceline.gossip.transport.NettyDriver;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public final class TestNode {
   }
 
   static NettyDriver driverOf(Paceline paceline) {
-    return ((NodeCatalog) paceline.node().catalog()).driver();
+    return ((GossipSource) CatalogFront.of(paceline.node().catalog()).source()).driver();
   }
 
   /** The member's name. */

@@ -8,6 +8,7 @@ import io.grpc.StatusOr;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.time.Instant;
@@ -70,7 +71,7 @@ final class CatalogNameResolver extends NameResolver {
     watches =
         List.of(
             catalog.watch(service, event -> resolve(), scheduling.blocking()),
-            catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
+            CatalogFront.of(catalog).watchLoaded(this::onSnapshot, scheduling.blocking()));
   }
 
   /** A chooser with a filter may use another datacenter than the one that the watch follows. */

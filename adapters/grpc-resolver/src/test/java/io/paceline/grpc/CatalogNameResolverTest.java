@@ -8,20 +8,18 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -32,17 +30,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The updates that a channel receives. The test runs the channel's tasks step by step. */
 class CatalogNameResolverTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource source = new MemorySource();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final List<ResolutionResult> results = new ArrayList<>();
   private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);
@@ -52,30 +48,7 @@ class CatalogNameResolverTest {
             throw new AssertionError(e);
           });
 
-  private final ServiceCatalog catalog =
-      new ServiceCatalog() {
-        @Override
-        public CompletableFuture<Void> load(String service) {
-          watches.requireOpen();
-          return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public CatalogSnapshot snapshot() {
-          return watches.snapshot();
-        }
-
-        @Override
-        public Subscription watch(String service, ServiceListener listener, Executor executor) {
-          return watches.watch(service, listener, executor);
-        }
-
-        @Override
-        public Subscription watchAll(
-            Consumer<? super CatalogSnapshot> listener, Executor executor) {
-          return watches.watchAll(listener, executor);
-        }
-      };
+  private final CatalogFront catalog = CatalogFront.open(source);
 
   @AfterEach
   void stopTimer() {
@@ -136,7 +109,7 @@ class CatalogNameResolverTest {
             .checks(List.of(CheckReport.builder("c", health).build()))
             .build();
     builder.put(ServiceEntry.of(instance, NodeEntry.builder(node, "10.0.0.1", "dc1").build()));
-    watches.publish(builder.snapshot());
+    source.publish(builder.snapshot());
     runTasks();
   }
 
@@ -173,15 +146,15 @@ class CatalogNameResolverTest {
 
   @Test
   void unknown_service_keeps_its_addresses_or_else_fails_with_the_reason() {
-    builder.freshness(Freshness.unknown("no seed has answered"));
-    watches.publish(builder.snapshot());
+    builder.freshness(Cause.UNAVAILABLE.unknown("no seed has answered"));
+    source.publish(builder.snapshot());
     start();
     assertThat(results.get(0).getAddressesOrError().getStatus().getDescription())
         .contains("no seed has answered");
 
     put("n1", HealthStatus.PASSING);
     builder.remove("orders", "n1", "orders");
-    watches.publish(builder.snapshot());
+    source.publish(builder.snapshot());
     runTasks();
     assertThat(lastAddresses()).hasSize(1);
   }
@@ -192,7 +165,7 @@ class CatalogNameResolverTest {
     channel.execute(
         () -> {
           put("n1", HealthStatus.PASSING);
-          watches.close();
+          catalog.close();
         });
     assertThat(lastAddresses()).hasSize(1);
   }

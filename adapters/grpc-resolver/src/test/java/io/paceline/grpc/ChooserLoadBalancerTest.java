@@ -22,7 +22,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.testing.Ports;
-import io.paceline.testing.fakes.RecordingCatalog;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -54,14 +54,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChooserLoadBalancerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final RecordingCatalog catalog = new RecordingCatalog();
+  private final FakeSource catalog = new FakeSource();
 
   /** The chooser's time stands still. It is far ahead, so that the resolver's timer never fires. */
   private final Instant start = Instant.now().plus(Duration.ofDays(1));
 
   private final AtomicLong nanos = new AtomicLong();
   private final ServiceChooser.Builder chooser =
-      ServiceChooser.builder(catalog, "orders").clock(() -> start.plusNanos(nanos.get()));
+      ServiceChooser.builder(catalog.front(), "orders").clock(() -> start.plusNanos(nanos.get()));
   private final List<Runnable> closers = new ArrayList<>();
   private ManagedChannel channel = open(builder());
 
@@ -232,7 +232,7 @@ class ChooserLoadBalancerTest {
   void calls_continue_on_their_connections_after_the_catalog_is_closed() throws Exception {
     instance("a");
     awaitAnswers("a");
-    catalog.close();
+    catalog.front().close();
     assertThat(answers()).containsExactly("a");
   }
 
@@ -253,7 +253,7 @@ class ChooserLoadBalancerTest {
 
   private ManagedChannelBuilder<?> builder(Function<String, ServiceChooser> choosers) {
     NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(catalog, choosers));
+    registry.register(new PacelineNameResolverProvider(catalog.front(), choosers));
     return Grpc.newChannelBuilder(
         "paceline:///orders", InsecureChannelCredentials.create(), registry);
   }

@@ -53,7 +53,7 @@ class DnsResolverInteropTest {
             .addService(new WhoService(ip))
             .build()
             .start();
-        node.catalog()
+        node.registry()
             .register(ServiceInstance.builder("web").port(0).id(ip).address(ip).build())
             .join();
       }

@@ -43,7 +43,7 @@ class DiscoveryHttpClientTest {
     private final HttpClient http = wrap(HttpClient.newBuilder());
 
     private HttpClient wrap(HttpClient.Builder client) {
-      return DiscoveryHttpClient.wrap(client.build(), catalog, this::chooser);
+      return DiscoveryHttpClient.wrap(client.build(), catalog.front(), this::chooser);
     }
 
     @Override
@@ -110,7 +110,7 @@ class DiscoveryHttpClientTest {
   @Nested
   class Async extends HttpCallerContract {
     private final HttpClient http =
-        DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), catalog, this::chooser);
+        DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), catalog.front(), this::chooser);
 
     @Override
     protected Future<String> post(String url, String body, Duration timeout) {

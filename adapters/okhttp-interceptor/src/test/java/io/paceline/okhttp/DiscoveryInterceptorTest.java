@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class DiscoveryInterceptorTest extends HttpCallerContract {
   private OkHttpClient http =
-      DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog, this::chooser)
+      DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog.front(), this::chooser)
           .readTimeout(PATIENCE)
           .build();
 

@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
       if (paceline.hasGossip()) {
         subscriptions.add(paceline.node().listen(this, executor));
       }
-      subscriptions.add(paceline.catalog().watchLoaded(snapshot -> beat(), executor));
+      subscriptions.add(
+          CatalogFront.of(paceline.catalog()).watchLoaded(snapshot -> beat(), executor));
     }
   }
 

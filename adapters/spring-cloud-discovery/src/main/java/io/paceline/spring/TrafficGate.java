@@ -3,6 +3,7 @@ package io.paceline.spring;
 import static io.paceline.catalog.registry.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -159,7 +160,8 @@ final class TrafficGate
                 change.accept(draft);
                 return null;
               })
-          .thenCompose(published -> lifecycle.paceline().catalog().caughtUp())
+          .thenCompose(
+              published -> CatalogFront.of(lifecycle.paceline().catalog()).source().caughtUp())
           .join();
     } catch (CompletionException e) {
       LOG.warn("could not publish the application's readiness: {}", e.getMessage());

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +51,9 @@ class CatalogReaderTest {
   @Test
   void unknown_service_keeps_its_instances_or_else_fails_with_the_reason() {
     SnapshotBuilder builder = new SnapshotBuilder();
-    CatalogWatches catalog = new CatalogWatches();
-    CatalogReader own = new CatalogReader(catalog, new DiscoveryRules(properties));
+    MemorySource catalog = new MemorySource();
+    CatalogReader own =
+        new CatalogReader(CatalogFront.open(catalog), new DiscoveryRules(properties));
     var client = new PacelineDiscoveryClient(() -> own, 0);
     builder.put(
         ServiceEntry.of(web(PASSING).build(), NodeEntry.builder("n", "10.0.0.1", "dc1").build()));
@@ -59,7 +62,7 @@ class CatalogReaderTest {
     assertThat(client.getServices()).containsExactly("web");
 
     builder.replace("web", List.of());
-    builder.freshness(Freshness.unknown("all peers are lost"));
+    builder.freshness(Cause.UNAVAILABLE.unknown("all peers are lost"));
     catalog.publish(builder.snapshot());
     assertThat(client.getInstances("web")).hasSize(1);
     assertThat(client.getServices()).containsExactly("web");

@@ -218,10 +218,11 @@ class SpringApplicationTest {
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
     ConfigurableApplicationContext shop = start("shop");
-    var catalog = shop.getBean(PacelineLifecycle.class).paceline().node().catalog();
+    var paceline = shop.getBean(PacelineLifecycle.class).paceline();
     Duration interval = Duration.ofMillis(200);
     String url = "http://127.0.0.1:" + port(shop) + "/actuator/health";
-    catalog
+    paceline
+        .registry()
         .register(
             io.paceline.catalog.ServiceInstance.builder("checked").port(0).build(),
             List.of(
@@ -234,7 +235,7 @@ class SpringApplicationTest {
     await()
         .untilAsserted(
             () ->
-                assertThat(catalog.lookup("checked").entries())
+                assertThat(paceline.catalog().lookup("checked").entries())
                     .flatExtracting(entry -> entry.instance().checks())
                     .filteredOn(check -> !check.isNodeCheck())
                     .extracting(CheckReport::output)

@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,6 +94,8 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private final AliasChecks aliases;
   private final RestartDrains restartDrains;
   private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
+  private final List<Supplier<CompletableFuture<Acknowledgements>>> acknowledgers =
+      new CopyOnWriteArrayList<>();
 
   /** Calls that {@link #close} has to fail: the timer drops its queue. */
   private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
@@ -419,7 +422,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
             shown ->
                 registrations().isEmpty()
                     ? CompletableFuture.completedFuture(Acknowledgements.NONE)
-                    : owner.acknowledged())
+                    : awaitAcknowledgements())
         .whenComplete(
             (outcome, failure) -> {
               if (failure == null) {
@@ -444,7 +447,27 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   @Override
   public CompletableFuture<Acknowledgements> acknowledged() {
-    return runUntilPublished(() -> {}).thenCompose(shown -> owner.acknowledged());
+    return runUntilPublished(() -> {}).thenCompose(shown -> awaitAcknowledgements());
+  }
+
+  /**
+   * Adds a receiver of this registry's services, such as the gossip peers or Consul's servers.
+   * Drains and {@link #acknowledged} wait for all receivers.
+   *
+   * @param acknowledger waits until the receiver has what was published before the call; it must
+   *     not block
+   */
+  public void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger) {
+    acknowledgers.add(acknowledger);
+  }
+
+  private CompletableFuture<Acknowledgements> awaitAcknowledgements() {
+    CompletableFuture<Acknowledgements> all =
+        CompletableFuture.completedFuture(Acknowledgements.NONE);
+    for (Supplier<CompletableFuture<Acknowledgements>> acknowledger : acknowledgers) {
+      all = all.thenCombine(acknowledger.get(), Acknowledgements::and);
+    }
+    return all;
   }
 
   // Results of checks.

@@ -2,8 +2,6 @@ package io.paceline.catalog.local;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.ServiceRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,11 +49,6 @@ public interface RegistryOwner {
    * @return completes when every reader at this node sees them
    */
   CompletableFuture<Void> publishStored(List<ServiceInstance> services);
-
-  /** See {@link ServiceRegistry#acknowledged}; for everything that was published before. */
-  default CompletableFuture<Acknowledgements> acknowledged() {
-    return CompletableFuture.completedFuture(Acknowledgements.NONE);
-  }
 
   /** The exception for changes after the registry is closed. */
   default IllegalStateException closed() {

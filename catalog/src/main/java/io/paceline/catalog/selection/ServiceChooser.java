@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.RemoteDatacenter;
@@ -19,7 +18,9 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.eligibility.SelectionContext;
 import io.paceline.catalog.eligibility.Selector;
 import io.paceline.catalog.eligibility.Shares;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.validation.Arguments;
 import java.io.IOException;
@@ -64,10 +65,9 @@ import org.slf4j.LoggerFactory;
  * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it keeps failing,
  * or as soon as the catalog shows that it was replaced or has recovered. While all eligible
  * instances are ejected, all are used, and the first success returns them all. A call without a
- * response also {@linkplain ServiceCatalog#requestProbe asks gossip to probe} the instance's
- * member.
+ * response also asks gossip to probe the instance's member.
  *
- * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
+ * <p>It fails over to linked datacenters: see {@link ServiceCatalog#lookup(String)}.
  *
  * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
  * chooser keeps them, except those of a member that has crashed. {@link Selection#freshness} tells
@@ -166,7 +166,7 @@ public final class ServiceChooser {
    */
   private record Routed(long version, @Nullable Origin remote, Freshness anywhere) {}
 
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final String service;
   private final Builder settings;
   private final SelectionPolicy policy;
@@ -178,7 +178,7 @@ public final class ServiceChooser {
   private volatile @Nullable Routed routed;
 
   private ServiceChooser(Builder settings) {
-    this.catalog = settings.catalog;
+    this.catalog = CatalogFront.of(settings.catalog);
     this.service = settings.service;
     this.settings = settings.copy();
     this.policy = settings.policyWithZone();
@@ -376,13 +376,13 @@ public final class ServiceChooser {
           outcome);
     }
     if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
-      catalog.requestProbe(chosen.entry());
+      catalog.source().requestProbe(chosen.entry());
     }
   }
 
   private State state() {
-    catalog.load(service); // a source stops following a service that is not asked for
-    CatalogSnapshot snapshot = catalog.snapshot();
+    // A source stops following a service that is not requested.
+    CatalogSnapshot snapshot = catalog.snapshotFor(service);
     ServiceView local = snapshot.service(service);
     boolean alone = snapshot.remotes().isEmpty() && snapshot.remotesFreshness().isCurrent();
     Routed route = alone ? null : route(snapshot);

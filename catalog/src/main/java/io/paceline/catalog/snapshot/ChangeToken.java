@@ -1,7 +1,6 @@
 package io.paceline.catalog.snapshot;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceView;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -35,16 +34,15 @@ public final class ChangeToken extends WeakReference<Object> {
     if (snapshot.remotes().isEmpty()) {
       return List.of();
     }
-    Failover.Permission permission = snapshot.failover(service);
-    return snapshot.remotes().stream()
-        .map(
-            one ->
-                List.of(
-                    one.name(),
-                    permission,
-                    one.allowsFailover(),
-                    ofView(one.catalog().service(service))))
-        .toList();
+    return List.of(
+        snapshot.failoverOrder(service).isEmpty(),
+        snapshot.freshness(service),
+        snapshot.remotes().stream()
+            .map(
+                one ->
+                    List.of(
+                        one.name(), one.allowsFailover(), ofView(one.catalog().service(service))))
+            .toList());
   }
 
   @Override

@@ -28,7 +28,7 @@ final class FakeRegistryOwner implements RegistryOwner {
 
   @Override
   public ServiceCatalog catalog() {
-    return catalog;
+    return catalog.front();
   }
 
   @Override

@@ -56,7 +56,7 @@ class HealthChecksTest {
   private final HealthChecks checks =
       new HealthChecks(
           listener,
-          new AliasChecks("a", WatchedCatalog::new, () -> RegistryState.EMPTY, timer),
+          new AliasChecks("a", new WatchedCatalog()::front, () -> RegistryState.EMPTY, timer),
           timer,
           new Random(seed),
           this::probe);

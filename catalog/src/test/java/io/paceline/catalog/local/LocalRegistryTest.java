@@ -19,6 +19,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
@@ -699,7 +700,7 @@ class LocalRegistryTest {
     timer.pass(TTL);
     assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
 
-    owner.catalog.freshness(Freshness.stale(0, "cut off"));
+    owner.catalog.freshness(Cause.UNAVAILABLE.stale(0, "cut off"));
     timer.pass(INTERVAL);
     assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
     timer.pass(TTL);

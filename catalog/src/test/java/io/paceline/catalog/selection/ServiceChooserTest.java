@@ -10,16 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.SelectionPolicy.Locality;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.eligibility.Instances;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.MemorySource;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -32,9 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,48 +42,34 @@ class ServiceChooserTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
 
   /** A catalog that the test changes. */
-  private static final class Catalog implements ServiceCatalog {
+  private static final class Catalog {
     private final SnapshotBuilder builder = new SnapshotBuilder();
-    private CatalogSnapshot snapshot = builder.snapshot();
+    private final MemorySource source = new MemorySource();
+    final CatalogFront front = CatalogFront.open(source);
 
     void put(ServiceEntry entry) {
       builder.putNode(entry.node());
       builder.put(entry);
-      snapshot = builder.snapshot();
+      source.publish(builder.snapshot());
     }
 
     /** Removes a node with all its services, as when it is declared dead. */
     void fail(String node) {
       builder.removeNode(node);
       builder.remove("web", node, "web");
-      snapshot = builder.snapshot();
+      source.publish(builder.snapshot());
     }
 
     /** Hides the instance of a node, as on evidence of a crash. */
     void crash(String node) {
       builder.putNode(on(node).node().toBuilder().crashed(true).build());
-      builder.freshness("web", Freshness.partial(0, node + " seems to have crashed"));
+      builder.freshness("web", Cause.UNAVAILABLE.partial(0, node + " seems to have crashed"));
       deregister(node);
     }
 
     void deregister(String node) {
       builder.remove("web", node, "web");
-      snapshot = builder.snapshot();
-    }
-
-    @Override
-    public CatalogSnapshot snapshot() {
-      return snapshot;
-    }
-
-    @Override
-    public Subscription watch(String service, ServiceListener listener, Executor executor) {
-      throw new UnsupportedOperationException("watches are not supported");
-    }
-
-    @Override
-    public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-      throw new UnsupportedOperationException("not used by these tests");
+      source.publish(builder.snapshot());
     }
   }
 
@@ -96,7 +79,7 @@ class ServiceChooserTest {
   private final Random random = new Random(seed);
 
   private ServiceChooser.Builder chooser() {
-    return ServiceChooser.builder(catalog, "web")
+    return ServiceChooser.builder(catalog.front, "web")
         .strategy(Strategy.leastLoaded(() -> random))
         .clock(() -> Instant.ofEpochMilli(START_MILLIS).plusNanos(nanos.get()));
   }

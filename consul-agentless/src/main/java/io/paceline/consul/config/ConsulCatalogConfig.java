@@ -5,7 +5,7 @@ import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
 
-/** Which services a {@code ConsulCatalog} follows, and how fresh they have to be. Immutable. */
+/** Which services a catalog follows in Consul, and how fresh they have to be. Immutable. */
 @AutoValue
 public abstract class ConsulCatalogConfig {
   /** Stale reads of the services that are looked up or watched. */

@@ -58,7 +58,7 @@ public final class GossipCluster implements Cluster {
 
   @Override
   public ServiceRegistry registry() {
-    return node.catalog();
+    return node.registry();
   }
 
   private static ClusterMember after(MembershipEvent event) {

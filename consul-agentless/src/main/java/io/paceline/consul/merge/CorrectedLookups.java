@@ -1,8 +1,8 @@
 package io.paceline.consul.merge;
 
-import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.source.ForwardedLookups;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -5,15 +5,16 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.catalog.source.ForwardedLookups.PreparedQueryResult;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.validation.Names;
@@ -34,7 +35,8 @@ import java.util.function.Predicate;
 public final class MemberCopies {
   /** No denial: the query might have failed over if Consul had known. */
   private static final Freshness ALL_ENDED =
-      Freshness.unknown("the prepared query has selected only instances that gossip contradicts");
+      Cause.NOT_WRITTEN.unknown(
+          "the prepared query has selected only instances that gossip contradicts");
 
   private final CatalogSnapshot gossip;
   private final Map<String, ClusterMember> members;
@@ -219,7 +221,7 @@ public final class MemberCopies {
     ServiceView selected = ServiceView.of(service, result.entries(), result.freshness());
     List<ServiceEntry> kept = selected.select(outdated(service).negate());
     Freshness correction = kept.isEmpty() ? ALL_ENDED : freshnessOfCorrection(selected);
-    return PreparedQueryResult.of(kept, result.ttl(), result.freshness().and(correction));
+    return new PreparedQueryResult(kept, result.ttl(), result.freshness().and(correction));
   }
 
   private boolean isInThisDatacenter(ServiceEntry entry) {

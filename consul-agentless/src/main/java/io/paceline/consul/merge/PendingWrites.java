@@ -1,6 +1,7 @@
 package io.paceline.consul.merge;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ public final class PendingWrites {
     identities.forEach(identity -> pending.putIfAbsent(identity, nowNanos));
     return pending.values().stream()
         .filter(sinceNanos -> nanosLeft(sinceNanos, nowNanos) <= 0)
-        .map(sinceNanos -> Freshness.partial(sinceNanos, OVERDUE))
+        .map(sinceNanos -> Cause.NOT_WRITTEN.partial(sinceNanos, OVERDUE))
         .reduce(Freshness.CURRENT, Freshness::and);
   }
 

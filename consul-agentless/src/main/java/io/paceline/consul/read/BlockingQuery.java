@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class BlockingQuery {
-  static final Freshness DENIED = Freshness.unknown("Consul's ACLs deny the read");
+  static final Freshness DENIED = Cause.UNAVAILABLE.unknown("Consul's ACLs deny the read");
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
   private static final Duration WAIT_MIN = Duration.ofSeconds(10);
@@ -264,14 +265,14 @@ final class BlockingQuery {
   synchronized Freshness freshness(long nowNanos) {
     String reason = failure == Kind.DENIED ? DENIED.reason() : LeaderContact.NO_RESPONSE;
     if (contact == null) {
-      return Freshness.unknown(reason);
+      return Cause.UNAVAILABLE.unknown(reason);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, reason);
     if (unconfirmed) {
-      freshness = freshness.and(Freshness.stale(contact.atNanos(), UNCONFIRMED));
+      freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
     }
     return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
-        ? freshness.and(Freshness.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
+        ? freshness.and(Cause.INCOMPLETE.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
         : freshness;
   }
 

@@ -1,17 +1,16 @@
 package io.paceline.consul.read;
 
-import static io.paceline.consul.read.Interest.ALL;
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -23,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,7 +49,6 @@ public final class Followers implements AutoCloseable {
   /** The idle time of a name that Consul does not have, while there are too many names. */
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
-  private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
@@ -68,7 +65,7 @@ public final class Followers implements AutoCloseable {
       new LoggingScheduler(new OwnedThreads("paceline-consul-catalog"));
   private final CoalescedTask update =
       new CoalescedTask("Consul's catalog", () -> this.update.call(this::reconcile), loop);
-  private final Consumer<CompletableFuture<Void>> onFirstLookup = this::startWait;
+  private final Consumer<ExpectedAnswer> onFirstLookup = this::expect;
 
   /** Whether the query for everything is wanted and published, so that no lookup has to wait. */
   private volatile boolean showsAll;
@@ -108,27 +105,26 @@ public final class Followers implements AutoCloseable {
   private List<String> configured() {
     return config.followAll()
         ? List.of(ALL)
-        : config.services().stream().map(Followers::key).toList();
+        : config.services().stream().map(Names::lowerCase).toList();
   }
 
-  /** Follows a service for the idle time; completes as {@code ServiceCatalog.load} does. */
-  public CompletableFuture<Void> load(String service) {
-    CompletableFuture<Void> wait = interest.onLookup(key(service), onFirstLookup);
-    return wait.isDone() || showsAll || closed ? Futures.DONE : wait.copy();
+  /** Follows a service for the idle time, and returns whether its first response is pending. */
+  public boolean request(String service) {
+    ExpectedAnswer first = interest.onLookup(Names.lowerCase(service), onFirstLookup);
+    return first.isPending() && !showsAll && !closed;
   }
 
-  private void startWait(CompletableFuture<Void> wait) {
+  private void expect(ExpectedAnswer first) {
     if (showsAll) {
-      wait.complete(null); // a later lookup may find it when showsAll is false again
+      first.settle(); // a later lookup may find it when showsAll is false again
     } else {
-      var unused = loop.schedule(() -> end(wait), LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS);
       update.wake();
     }
   }
 
   /** Follows a service until the subscription is closed. */
   public Subscription retain(String service) {
-    String name = key(service);
+    String name = Names.lowerCase(service);
     interest.onWatch(name);
     update.wake();
     AtomicBoolean open = new AtomicBoolean(true);
@@ -138,10 +134,6 @@ public final class Followers implements AutoCloseable {
         update.wake();
       }
     };
-  }
-
-  private static String key(String service) {
-    return service.equals(ServiceCatalog.LISTS) ? ALL : Names.lowerCase(service);
   }
 
   private synchronized void reconcile() {
@@ -162,7 +154,7 @@ public final class Followers implements AutoCloseable {
     } else {
       publisher.show(states, sourceFreshness(states));
     }
-    endWaits(states);
+    settleFirstResponses(states);
   }
 
   private void followMonitor() {
@@ -262,18 +254,20 @@ public final class Followers implements AutoCloseable {
     return follower.state();
   }
 
-  private void endWaits(Map<String, State> states) {
+  private void settleFirstResponses(Map<String, State> states) {
     // One failure is no reason to give up: the query is repeated at another server.
     boolean outage = monitor.isOutage();
-    interest
-        .waits()
-        .forEach(
-            (name, wait) -> {
-              boolean failed = isSettled(states, name) || isSettled(states, ALL);
-              if (hasResult(states, name) || showsAll || (failed && outage)) {
-                end(wait);
-              }
-            });
+    boolean anySettled = false;
+    for (Map.Entry<String, ExpectedAnswer> first : interest.firstResponses().entrySet()) {
+      String name = first.getKey();
+      boolean failed = isSettled(states, name) || isSettled(states, ALL);
+      if (hasResult(states, name) || showsAll || (failed && outage)) {
+        anySettled |= first.getValue().settle();
+      }
+    }
+    if (anySettled) {
+      publisher.published().notifyListeners();
+    }
   }
 
   private Freshness sourceFreshness(Map<String, State> states) {
@@ -281,7 +275,7 @@ public final class Followers implements AutoCloseable {
     started |=
         hasResult(states, ALL) || configured().stream().allMatch(name -> hasResult(states, name));
     return contact == null || !started
-        ? Freshness.unknown(LeaderContact.NO_RESPONSE)
+        ? Cause.UNAVAILABLE.unknown(LeaderContact.NO_RESPONSE)
         : monitor.corrected(
             contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE));
   }
@@ -296,13 +290,7 @@ public final class Followers implements AutoCloseable {
     return state != null && state.isSettled();
   }
 
-  private static void end(CompletableFuture<Void> wait) {
-    if (!wait.isDone()) {
-      SharedThreads.complete(wait, null);
-    }
-  }
-
-  /** Ends all queries and waits. What was published stays. */
+  /** Ends all queries. What was published stays. */
   @Override
   public synchronized void close() {
     if (closed) {
@@ -312,6 +300,5 @@ public final class Followers implements AutoCloseable {
     monitor.close();
     running.values().forEach(QueryFollower::close);
     loop.shutdownNow();
-    interest.waits().values().forEach(Followers::end);
   }
 }

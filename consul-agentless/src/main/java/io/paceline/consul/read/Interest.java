@@ -3,12 +3,12 @@ package io.paceline.consul.read;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
+import io.paceline.catalog.source.ExpectedAnswer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -19,16 +19,13 @@ import java.util.function.Predicate;
  * Names are in lower case. Thread-safe.
  */
 final class Interest {
-  /** In place of a name: every service and node. No name in lower case equals it. */
-  static final String ALL = "ALL";
-
   /** Far more than have a query each, so an evicted name is covered by the query for all. */
   private static final int LOOKUPS_MAX = 1_024;
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
 
-  /** For each name, the wait for its first response. */
-  private final Cache<String, CompletableFuture<Void>> lookups;
+  /** For each name, its first response. */
+  private final Cache<String, ExpectedAnswer> lookups;
 
   Interest(Duration idle, LongSupplier nanoTime) {
     lookups =
@@ -41,16 +38,16 @@ final class Interest {
   }
 
   /**
-   * Records a lookup, and returns the wait for the name's first response.
+   * Records a lookup, and returns the name's first response.
    *
-   * @param onFirst receives the wait if the name was not looked up recently
+   * @param onFirst receives that response if the name was not looked up recently
    */
-  CompletableFuture<Void> onLookup(String name, Consumer<CompletableFuture<Void>> onFirst) {
-    CompletableFuture<Void> known = lookups.getIfPresent(name);
+  ExpectedAnswer onLookup(String name, Consumer<ExpectedAnswer> onFirst) {
+    ExpectedAnswer known = lookups.getIfPresent(name);
     if (known != null) {
       return known;
     }
-    CompletableFuture<Void> first = new CompletableFuture<>();
+    ExpectedAnswer first = new ExpectedAnswer();
     known = lookups.asMap().putIfAbsent(name, first);
     if (known != null) {
       return known;
@@ -77,15 +74,15 @@ final class Interest {
     watches.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** A copy of the wanted names, which may include {@link #ALL}. */
+  /** A copy of the wanted names, which may include {@code CatalogSource.ALL}. */
   Set<String> names() {
     Set<String> names = new HashSet<>(watches.keySet());
     names.addAll(lookups.asMap().keySet());
     return names;
   }
 
-  /** The waits by name. Iterating over them restarts no idle time. */
-  Map<String, CompletableFuture<Void>> waits() {
+  /** The first responses by name. Iterating over them restarts no idle time. */
+  Map<String, ExpectedAnswer> firstResponses() {
     return Collections.unmodifiableMap(lookups.asMap());
   }
 }

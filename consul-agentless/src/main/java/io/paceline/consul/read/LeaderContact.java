@@ -1,6 +1,7 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
@@ -47,7 +48,7 @@ record LeaderContact(
     }
     // In whole seconds: each probe gives a slightly different time, and would replace every view.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
-    return Freshness.stale(since, leaderKnown ? silence : "Consul has no leader");
+    return Cause.UNAVAILABLE.stale(since, leaderKnown ? silence : "Consul has no leader");
   }
 
   /**

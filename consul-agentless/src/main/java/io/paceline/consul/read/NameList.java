@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.JsonObject;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -17,7 +16,6 @@ import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -39,7 +37,6 @@ public final class NameList implements AutoCloseable {
   private final Runnable onRead;
   private final Cancellation cancellation = new Cancellation();
   private final Semaphore added = new Semaphore(0);
-  private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
 
   private volatile boolean hasResponse;
   private boolean warned; // owned by the thread
@@ -62,12 +59,10 @@ public final class NameList implements AutoCloseable {
     }
   }
 
-  /** Completes when a server has sent the list, even one that ACLs have shortened. */
-  public CompletableFuture<Void> firstResponse() {
-    return firstResponse.copy();
-  }
-
-  /** Whether that has happened. It is true before the listener is called. */
+  /**
+   * Returns whether a server has sent the list, even one that ACLs have shortened. It is true
+   * before the listener is called.
+   */
   public boolean hasResponse() {
     return hasResponse;
   }
@@ -79,7 +74,6 @@ public final class NameList implements AutoCloseable {
         read();
         hasResponse = true;
         onRead.run();
-        SharedThreads.complete(firstResponse, null);
         backoff.reset();
         pause(INTERVAL.toNanos());
       } catch (ConsulException e) {

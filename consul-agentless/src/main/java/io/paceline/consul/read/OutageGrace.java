@@ -1,6 +1,7 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import java.time.Duration;
 
 /**
@@ -53,6 +54,6 @@ final class OutageGrace {
   }
 
   private static Freshness behindSince(long sinceNanos) {
-    return Freshness.stale(sinceNanos, "Consul is catching up after an outage");
+    return Cause.INCOMPLETE.stale(sinceNanos, "Consul is catching up after an outage");
   }
 }

@@ -6,10 +6,10 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
@@ -50,7 +50,7 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
   private static final Duration KEPT_FOR = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final PreparedQueryResult NO_QUERY =
-      PreparedQueryResult.of(List.of(), Optional.empty(), Freshness.CURRENT);
+      new PreparedQueryResult(List.of(), Optional.empty(), Freshness.CURRENT);
 
   @FunctionalInterface
   private interface Read<T> {
@@ -169,7 +169,7 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
       List<ServiceEntry> entries = new ArrayList<>();
       result.nodes().forEach(json -> HealthAnswer.addIfValid(json, entries));
       requireNotHidden(entries.isEmpty(), response);
-      return PreparedQueryResult.of(
+      return new PreparedQueryResult(
           entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
     };
   }

@@ -8,8 +8,10 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.read.CatalogPart.Result;
 import io.paceline.validation.Names;
 import java.util.ArrayList;
@@ -24,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the results of the queries into snapshots. Names are in lower case. Thread-safe. */
 public final class SnapshotPublisher {
-  private static final Freshness NOT_FOLLOWED = Freshness.unknown("not yet read from Consul");
+  private static final Freshness NOT_FOLLOWED =
+      Cause.NOT_LOADED.unknown("not yet read from Consul");
 
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource published = new MemorySource();
   private final SnapshotBuilder builder = new SnapshotBuilder();
 
   private List<Result> shown = List.of();
@@ -41,12 +44,12 @@ public final class SnapshotPublisher {
     publish();
   }
 
-  public CatalogWatches watches() {
-    return watches;
+  MemorySource published() {
+    return published;
   }
 
   public CatalogSnapshot current() {
-    return watches.snapshot();
+    return published.snapshot();
   }
 
   /** Shows the services that have a query each. Any other is unknown. */
@@ -59,7 +62,7 @@ public final class SnapshotPublisher {
               freshness.put(name, state.freshness());
               Optional.ofNullable(state.result()).ifPresent(results::add);
             });
-    Freshness all = freshness.remove(Interest.ALL);
+    Freshness all = freshness.remove(CatalogSource.ALL);
     builder.freshness(all == null ? NOT_FOLLOWED : all);
     this.source = source;
     this.filtered = false;
@@ -142,7 +145,7 @@ public final class SnapshotPublisher {
     long version = current().version();
     CatalogSnapshot built = builder.snapshot();
     if (!current().equals(new Snapshot(version, built, source, filtered))) {
-      watches.publish(new Snapshot(version + 1, built, source, filtered));
+      published.publish(new Snapshot(version + 1, built, source, filtered));
     }
   }
 

@@ -1,36 +1,36 @@
 package io.paceline.consul.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class AwaitedCopiesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private final AwaitedCopies copies = new AwaitedCopies();
 
   @Test
-  void only_the_lookup_of_a_missing_copy_waits_and_only_until_it_arrives() {
-    AwaitedCopies copies = new AwaitedCopies(Duration.ofHours(1));
-    copies.update(Set.of("web"));
-    CompletableFuture<Void> web = copies.arrival("WEB");
-    copies.update(Set.of("web"));
-
-    assertThat(web).isNotDone();
-    assertThat(copies.arrival("db")).isDone();
+  void only_a_missing_copy_is_pending_and_only_until_it_arrives() {
+    // A copy is pending for only a second, which a paused test may miss.
+    await()
+        .until(
+            () -> {
+              copies.update(Set.of());
+              copies.update(Set.of("web"));
+              return copies.isPending("WEB");
+            });
+    assertThat(copies.isPending("db")).isFalse();
 
     copies.update(Set.of());
-    assertThat(web).succeedsWithin(PATIENCE);
+    assertThat(copies.isPending("web")).isFalse();
   }
 
   @Test
   void copy_that_never_arrives_is_waited_for_once() {
-    AwaitedCopies copies = new AwaitedCopies(Duration.ofMillis(1));
     copies.update(Set.of("web"));
-    assertThat(copies.arrival("web")).succeedsWithin(PATIENCE);
+    await().until(() -> !copies.isPending("web"));
 
     copies.update(Set.of("web"));
-    assertThat(copies.arrival("web")).isDone();
+    assertThat(copies.isPending("web")).isFalse();
   }
 }

@@ -3,14 +3,15 @@ package io.paceline.consul.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.ForwardedLookups.PreparedQueryResult;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.cluster.ClusterMember;
 import java.time.Instant;
@@ -46,7 +47,7 @@ final class MemberCopiesTest {
 
   @Test
   void member_that_is_cut_off_keeps_the_copies_of_failed_peers_but_not_as_current() {
-    Freshness cutOff = Freshness.partial(0, "cut off");
+    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "cut off");
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.freshness(cutOff);
     ClusterMember failed = new FakeMember("peer", Map.of(), ClusterMember.Status.FAILED);
@@ -149,11 +150,11 @@ final class MemberCopiesTest {
 
   @Test
   void prepared_query_that_stale_gossip_contradicts_is_stale() {
-    Freshness cutOff = Freshness.partial(0, "cut off");
+    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "cut off");
     ServiceEntry copy = copyAt("10.0.0.1");
 
     assertThat(withoutOriginals(cutOff).corrected(selecting(copy)))
-        .isEqualTo(PreparedQueryResult.of(List.of(copy), Optional.empty(), cutOff));
+        .isEqualTo(new PreparedQueryResult(List.of(copy), Optional.empty(), cutOff));
   }
 
   private MemberCopies withoutOriginals(Freshness freshness) {
@@ -164,7 +165,7 @@ final class MemberCopiesTest {
   }
 
   private static PreparedQueryResult selecting(ServiceEntry entry) {
-    return PreparedQueryResult.of(List.of(entry), Optional.empty(), Freshness.CURRENT);
+    return new PreparedQueryResult(List.of(entry), Optional.empty(), Freshness.CURRENT);
   }
 
   private Predicate<ServiceEntry> outdatedWithOwnerAt(String address) {

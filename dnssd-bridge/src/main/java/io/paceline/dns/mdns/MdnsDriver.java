@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
@@ -55,7 +56,7 @@ public final class MdnsDriver implements AutoCloseable {
   private final MdnsConfig config;
   private final String node;
   private final Name host;
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final long startNanos = System.nanoTime();
   private final Selector selector;
   private final List<MdnsLink> links = new ArrayList<>();
@@ -92,7 +93,7 @@ public final class MdnsDriver implements AutoCloseable {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(config, node);
-    this.catalog = catalog;
+    this.catalog = CatalogFront.of(catalog);
     try {
       selector = Selector.open();
     } catch (IOException e) {
@@ -106,7 +107,7 @@ public final class MdnsDriver implements AutoCloseable {
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
     nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     watch =
-        catalog.watchLoaded(
+        this.catalog.watchLoaded(
             new LocalWatch(config.publish(), this::onChange), SharedThreads.EXECUTOR);
     thread.newThread(this::run).start();
   }

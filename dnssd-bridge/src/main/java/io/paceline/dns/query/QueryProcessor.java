@@ -3,6 +3,7 @@ package io.paceline.dns.query;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -71,7 +72,7 @@ public final class QueryProcessor {
 
   // Shared by all event loops.
   private final DnsResponder responder;
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final ResponseCache cache;
   private final DnsConfig config;
   private final ResponseConfig settings;
@@ -100,7 +101,7 @@ public final class QueryProcessor {
       @Nullable ResponseRateLimit rateLimit,
       RandomGenerator random) {
     this.responder = responder;
-    this.catalog = catalog;
+    this.catalog = CatalogFront.of(catalog);
     this.cache = cache;
     this.config = config;
     this.settings = config.responses();

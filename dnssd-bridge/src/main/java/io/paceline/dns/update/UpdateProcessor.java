@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.Origin;
@@ -58,7 +59,7 @@ public final class UpdateProcessor implements AutoCloseable {
 
   private final DnsConfig config;
   private final DnsResponder responder;
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final ServiceRegistry registry;
   private final DnsCounters counters;
   private final ExecutorService thread;
@@ -79,7 +80,7 @@ public final class UpdateProcessor implements AutoCloseable {
       ThreadFactory threads) {
     this.config = config;
     this.responder = responder;
-    this.catalog = catalog;
+    this.catalog = CatalogFront.of(catalog);
     this.registry = registry;
     this.counters = counters;
     this.thread = Executors.newSingleThreadExecutor(threads);
@@ -170,7 +171,7 @@ public final class UpdateProcessor implements AutoCloseable {
     return new OriginRegistry(registry, Origin.Kind.DNS_UPDATE)
         .change(draft -> new UpdateTransaction(request, published(request.domain()), draft).apply())
         .thenCompose(renewed -> request.lease().confirm(renewed, registry))
-        .thenCompose(confirmed -> catalog.caughtUp())
+        .thenCompose(confirmed -> catalog.source().caughtUp())
         .thenApply(
             visible -> {
               counters.updates.increment();

@@ -1,7 +1,6 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.SelectionPolicy;
@@ -10,6 +9,7 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;

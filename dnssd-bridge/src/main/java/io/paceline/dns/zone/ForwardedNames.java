@@ -1,10 +1,11 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.ForwardedLookups;
-import io.paceline.catalog.ForwardedLookups.PreparedQueryResult;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.ForwardedLookups.PreparedQueryResult;
 import io.paceline.validation.Names;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.function.Function;
  * makes the lookup unknown; the query waits for it and is then looked up again.
  */
 record ForwardedNames(Zone.Lookup lookup) {
-  private static final Freshness NO_RESULT = Freshness.unknown("no result from Consul");
+  private static final Freshness NO_RESULT = Cause.NOT_LOADED.unknown("no result from Consul");
 
   boolean isAvailable() {
     return lookup.loads().canForward();

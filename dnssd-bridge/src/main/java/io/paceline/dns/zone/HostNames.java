@@ -2,7 +2,6 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.config.DnsConfig;
@@ -191,7 +190,7 @@ final class HostNames {
           lookup.name(), node.get(), ttl, nodeMetaTxt, CacheDependency.of(remote));
     }
     lookup.read().add(remote.catalog().freshness());
-    lookup.loads().start(RemoteCatalogs.ALL, true);
+    lookup.loads().startAllLinked();
     String suffix = "." + Names.lowerCase(name);
     boolean above =
         remote.catalog().nodes().stream()

@@ -1,7 +1,11 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.ForwardedLookups;
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.source.ForwardedLookups;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Used by one query.
  */
 public final class ServiceLoads {
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final Set<String> awaited = new HashSet<>();
   private final Map<List<String>, CompletableFuture<?>> forwarded = new HashMap<>();
   private @Nullable CompletableFuture<Void> pending;
 
   public ServiceLoads(ServiceCatalog catalog) {
-    this.catalog = catalog;
+    this.catalog = CatalogFront.of(catalog);
   }
 
   /**
@@ -37,11 +41,16 @@ public final class ServiceLoads {
 
   /** As {@link #start}, in the local datacenter only. */
   void startLocal(String service, boolean needed) {
-    await("local " + service, catalog.loadLocal(service), needed);
+    await("local " + service, catalog.load(service, Scope.LOCAL), needed);
+  }
+
+  /** Loads all services and nodes of the linked datacenters. */
+  void startAllLinked() {
+    await("all linked", catalog.load(ALL, Scope.LINKED), true);
   }
 
   boolean canForward() {
-    return catalog.forwardedLookups().isPresent();
+    return catalog.source().forwardedLookups().isPresent();
   }
 
   /** Starts a lookup unless this query has. Equal keys must stand for equal lookups. */
@@ -51,7 +60,7 @@ public final class ServiceLoads {
     var result =
         (CompletableFuture<T>)
             forwarded.computeIfAbsent(
-                key, first -> ask.apply(catalog.forwardedLookups().orElseThrow()));
+                key, first -> ask.apply(catalog.source().forwardedLookups().orElseThrow()));
     await(key.toString(), result.handle((value, failure) -> null), true);
     return result;
   }

@@ -1,8 +1,9 @@
 package io.paceline.dns.zone;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.eligibility.SelectionContext;
 import java.util.List;
@@ -57,14 +58,14 @@ interface Zone {
 
     /** Makes the result depend on the lists of all nodes and services. */
     void dependOnLists() {
-      loads.startLocal(ServiceCatalog.LISTS, catalog.freshness().isUnknown());
+      loads.startLocal(ALL, catalog.freshness().isUnknown());
       read.add(catalog.freshness());
     }
 
     /** Makes the result depend on the members of the pool, which need not be loaded. */
     void dependOnSources() {
       if (catalog.sourceFreshness().isUnknown()) {
-        loads.startLocal(ServiceCatalog.LISTS, true);
+        loads.startLocal(ALL, true);
       }
       read.add(catalog.sourceFreshness());
     }

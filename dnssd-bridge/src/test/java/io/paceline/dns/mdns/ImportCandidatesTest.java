@@ -4,9 +4,9 @@ import static io.paceline.dns.mdns.VirtualLink.ip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ class ImportCandidatesTest {
   @Test
   void another_cluster_is_imported_once_the_members_are_known_but_no_instance_at_an_address_host() {
     SnapshotBuilder joining = new SnapshotBuilder();
-    joining.freshness(Freshness.unknown("joining"));
+    joining.freshness(Cause.UNAVAILABLE.unknown("joining"));
     assertThat(isSelected(seen("a", "printer"), joining.snapshot())).isTrue();
     assertThat(isSelected(seen("a", "paceline-x"), joining.snapshot())).isFalse();
     assertThat(isSelected(seen("a", "paceline-x"), Catalogs.of())).isTrue();

@@ -36,7 +36,7 @@ class ImporterTest {
   }
 
   private Importer importer() {
-    return new Importer(Set.of("ipp"), "n1", node.catalog(), node.catalog(), incomplete::add);
+    return new Importer(Set.of("ipp"), "n1", node.catalog(), node.registry(), incomplete::add);
   }
 
   private static void reconcileUntil(
@@ -56,12 +56,12 @@ class ImporterTest {
   }
 
   private List<String> registered() {
-    return node.catalog().registrations().stream().map(ServiceInstance::id).toList();
+    return node.registry().registrations().stream().map(ServiceInstance::id).toList();
   }
 
   @Test
   void imports_of_an_earlier_run_stay_until_the_link_has_responded() {
-    new OriginRegistry(node.catalog(), Origin.Kind.MDNS).register(A.toInstance()).join();
+    new OriginRegistry(node.registry(), Origin.Kind.MDNS).register(A.toInstance()).join();
     Importer importer = importer();
     reconcileUntil(
         importer, 0, scan(false, B), () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
@@ -72,7 +72,7 @@ class ImporterTest {
 
   @Test
   void imports_of_an_earlier_run_expire_if_the_link_stays_down() {
-    new OriginRegistry(node.catalog(), Origin.Kind.MDNS).register(A.toInstance()).join();
+    new OriginRegistry(node.registry(), Origin.Kind.MDNS).register(A.toInstance()).join();
     reconcileUntil(
         importer(),
         Importer.RESTORED_MILLIS_MAX,
@@ -93,7 +93,7 @@ class ImporterTest {
   void an_import_that_was_deregistered_returns() {
     Importer importer = importer();
     reconcileUntil(importer, 0, scan(true, A), () -> assertThat(registered()).hasSize(1));
-    node.catalog().deregister(A.id()).join();
+    node.registry().deregister(A.id()).join();
     reconcileUntil(importer, 0, scan(true, A), () -> assertThat(registered()).hasSize(1));
   }
 
@@ -110,7 +110,7 @@ class ImporterTest {
   @Test
   void a_registration_that_looks_like_an_import_is_left_alone() {
     Map<String, String> meta = Map.of("paceline-source", "mdns");
-    node.catalog().register(A.toInstance().toBuilder().meta(meta).build()).join();
+    node.registry().register(A.toInstance().toBuilder().meta(meta).build()).join();
 
     reconcileUntil(
         importer(), 0, scan(true), () -> assertThat(incomplete).containsExactly(Set.of()));

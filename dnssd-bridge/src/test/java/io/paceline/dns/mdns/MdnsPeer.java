@@ -57,11 +57,11 @@ final class MdnsPeer {
                   config(words.subList(1, words.size())),
                   node.name(),
                   node.catalog(),
-                  node.catalog());
-      case "register" -> node.catalog().register(instance("web", words).build()).join();
+                  node.registry());
+      case "register" -> node.registry().register(instance("web", words).build()).join();
       case "register-elsewhere" ->
-          node.catalog().register(instance("db", words).address("10.77.0.9").build()).join();
-      case "deregister" -> node.catalog().deregister(words.get(1)).join();
+          node.registry().register(instance("db", words).address("10.77.0.9").build()).join();
+      case "deregister" -> node.registry().deregister(words.get(1)).join();
       case "close" -> requireNonNull(bridge).close();
       default -> {
         return read(words);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
+import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -31,9 +31,9 @@ class LargeServiceTest {
   private static final int INSTANCES = 500;
   private static final String WEB = "_web._tcp.service.consul";
 
-  private final FixedCatalog catalog = new FixedCatalog();
+  private final FakeSource catalog = new FakeSource();
   private final WireExchange server =
-      new WireExchange(DnsConfig.builder().node("n1").build(), catalog);
+      new WireExchange(DnsConfig.builder().node("n1").build(), catalog.front());
 
   @BeforeEach
   void register() {
@@ -103,7 +103,7 @@ class LargeServiceTest {
   void clients_on_different_hosts_that_query_over_loopback_get_different_instances() {
     byte[] query = WireExchange.query(WEB, Type.SRV, 512);
     catalog.node("n2", "10.0.0.2", Map.of());
-    var other = new WireExchange(DnsConfig.builder().node("n2").build(), catalog);
+    var other = new WireExchange(DnsConfig.builder().node("n2").build(), catalog.front());
     Set<Record> here = answers(resolve(query, "127.0.0.1", false));
     assertThat(answers(resolve(query, "::1", false))).isEqualTo(here);
     assertThat(answers(resolve(query, "10.0.0.1", false))).isEqualTo(here);
@@ -167,7 +167,8 @@ class LargeServiceTest {
   @Test
   void the_record_limit_applies_to_every_type() {
     var settings = ResponseConfig.builder().recordLimit(2).build();
-    var limited = new WireExchange(DnsConfig.builder().responses(settings).build(), catalog);
+    var limited =
+        new WireExchange(DnsConfig.builder().responses(settings).build(), catalog.front());
     for (int type : List.of(Type.A, Type.SRV, Type.TXT)) {
       assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
           .as(Type.string(type))

@@ -3,10 +3,10 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.TtlConfig;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class QueryEdgeCasesTest {
   private static final String WEB = "web.service.consul";
 
   private final WireExchange server =
-      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
 
   private Message udp(RawQuery query) {
     return server.udp(query.build());
@@ -234,7 +234,8 @@ class QueryEdgeCasesTest {
   void missing_name_is_nxdomain_with_the_negative_ttl_of_the_soa() {
     var ttls = TtlConfig.builder().negative(java.time.Duration.ofSeconds(7)).build();
     var patient =
-        new WireExchange(DnsConfig.builder().ttls(ttls).build(), ConsulVectorCatalog.load());
+        new WireExchange(
+            DnsConfig.builder().ttls(ttls).build(), ConsulVectorCatalog.load().front());
     Message response = patient.udp(RawQuery.of("x.service.consul", Type.A).build());
     assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
     assertThat(response.getHeader().getFlag(Flags.AA)).isTrue();
@@ -306,9 +307,9 @@ class QueryEdgeCasesTest {
 
   @Test
   void only_ascii_letters_are_compared_without_case() {
-    FixedCatalog catalog = new FixedCatalog().node("n", "10.0.0.1", java.util.Map.of());
+    FakeSource catalog = new FakeSource().node("n", "10.0.0.1", java.util.Map.of());
     catalog.instance(io.paceline.catalog.ServiceInstance.builder("caf\u00e9").port(0).node("n"));
-    WireExchange exchange = new WireExchange(DnsConfig.builder().build(), catalog);
+    WireExchange exchange = new WireExchange(DnsConfig.builder().build(), catalog.front());
     assertThat(exchange.udp(RawQuery.of("CAF\u00e9.service.consul", Type.A).build()).getRcode())
         .isEqualTo(Rcode.NOERROR);
     assertThat(exchange.udp(RawQuery.of("CAF\u00c9.service.consul", Type.A).build()).getRcode())

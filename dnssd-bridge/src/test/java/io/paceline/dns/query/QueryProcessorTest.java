@@ -3,7 +3,6 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.UpdateConfig;
@@ -19,6 +18,7 @@ import io.paceline.dns.resolve.HostQuery;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,9 +41,9 @@ class QueryProcessorTest {
 
   @Test
   void name_outside_the_zones_is_forwarded_only_if_there_are_recursors() {
-    var plain = new WireExchange(config.build(), new FixedCatalog());
+    var plain = new WireExchange(config.build(), new FakeSource().front());
     config.recursors(RecursorConfig.builder().servers(List.of("192.0.2.1")).build());
-    var recursive = new WireExchange(config.build(), new FixedCatalog());
+    var recursive = new WireExchange(config.build(), new FakeSource().front());
 
     assertThat(ask(plain, "example.org")).isInstanceOf(Answered.class);
     assertThat(ask(recursive, "example.org")).isInstanceOf(Forwarded.class);
@@ -51,8 +51,8 @@ class QueryProcessorTest {
 
   @Test
   void query_for_a_node_at_a_host_name_waits_for_that_name() {
-    var catalog = new FixedCatalog().node("n1", "db.example", Map.of());
-    var server = new WireExchange(config.build(), catalog);
+    var catalog = new FakeSource().node("n1", "db.example", Map.of());
+    var server = new WireExchange(config.build(), catalog.front());
 
     var waiting = (AwaitsHosts) ask(server, "n1.node.consul");
 
@@ -66,7 +66,7 @@ class QueryProcessorTest {
   void update_is_deferred_if_there_are_keys() {
     var keys = List.of(UpdateKey.of("web", new byte[32], List.of("web")));
     config.updates(UpdateConfig.builder().keys(keys).build());
-    var server = new WireExchange(config.build(), new FixedCatalog());
+    var server = new WireExchange(config.build(), new FakeSource().front());
     byte[] update = new Update(WireExchange.name("dnssd.consul")).toWire();
 
     assertThat(server.processor.respond(received(update), 0)).isInstanceOf(Signed.class);
@@ -89,7 +89,7 @@ class QueryProcessorTest {
 
   @Test
   void exception_in_the_parser_is_counted_as_a_failure() {
-    var server = new WireExchange(config.build(), new FixedCatalog());
+    var server = new WireExchange(config.build(), new FakeSource().front());
     DnsQuery query = received(WireExchange.query("web.service.consul", Type.A));
     query.bytes = new byte[1]; // shorter than its size, which no message can cause
 

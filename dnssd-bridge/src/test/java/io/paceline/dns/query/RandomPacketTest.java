@@ -30,7 +30,7 @@ class RandomPacketTest {
   private final WireExchange server =
       new WireExchange(
           DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")).build(),
-          ConsulVectorCatalog.load());
+          ConsulVectorCatalog.load().front());
 
   @Test
   void every_packet_is_dropped_or_answered_readably_and_within_its_size() {

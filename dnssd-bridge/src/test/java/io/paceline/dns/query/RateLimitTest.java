@@ -27,7 +27,7 @@ class RateLimitTest {
           DnsConfig.builder()
               .clientLimits(ClientLimits.builder().responsesPerSecond(10).slip(3).build())
               .build(),
-          ConsulVectorCatalog.load());
+          ConsulVectorCatalog.load().front());
   private final byte[] query = WireExchange.query("web.service.consul", Type.SRV);
 
   private static InetAddress address(String text) {
@@ -146,7 +146,8 @@ class RateLimitTest {
 
   @Test
   void by_default_no_query_is_dropped() {
-    var standard = new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+    var standard =
+        new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
     for (int i = 0; i < 5_000; i++) {
       assertThat(standard.send(query, address("192.0.2.1"), false, 1)).isNotNull();
     }

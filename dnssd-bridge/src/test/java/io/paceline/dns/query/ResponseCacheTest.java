@@ -8,7 +8,6 @@ import io.netty.buffer.Unpooled;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.ConsulVector;
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.RecordedResponse;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
@@ -23,6 +22,7 @@ import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
 import io.paceline.dns.zone.ServiceLoads;
 import io.paceline.testing.Promise;
+import io.paceline.testing.fakes.FakeSource;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,8 +42,9 @@ import org.xbill.DNS.Type;
 
 /** Cached responses. */
 class ResponseCacheTest {
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
-  private final WireExchange server = new WireExchange(DnsConfig.builder().build(), catalog);
+  private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
+  private final WireExchange server =
+      new WireExchange(DnsConfig.builder().build(), catalog.front());
 
   private static ServiceInstance.Builder at(String service, int number) {
     return ServiceInstance.builder(service)
@@ -178,7 +179,8 @@ class ResponseCacheTest {
 
   @Test
   void every_recorded_query_gets_the_same_response_when_repeated() {
-    WireExchange consul = new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+    WireExchange consul =
+        new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load().front());
     for (ConsulVector vector : ConsulVector.all()) {
       if (vector.query().startsWith("many.")) {
         continue; // truncated, so the records may differ
@@ -197,7 +199,7 @@ class ResponseCacheTest {
   @Test
   void owners_are_uncompressed_where_a_pointer_does_not_reach() {
     var all = ResponseConfig.builder().recordLimit(Integer.MAX_VALUE).build();
-    var unlimited = new WireExchange(DnsConfig.builder().responses(all).build(), catalog);
+    var unlimited = new WireExchange(DnsConfig.builder().responses(all).build(), catalog.front());
     int instances = 600; // the last answer records are beyond 16,383 bytes
     for (int i = 0; i < instances; i++) {
       catalog.instance(at("web", i));
@@ -257,7 +259,7 @@ class ResponseCacheTest {
             false,
             QuerySource.HERE,
             new HostCache.Lookups(new HostCache(), 0),
-            new ServiceLoads(catalog),
+            new ServiceLoads(catalog.front()),
             0);
     var responder = new DnsResponder(DnsConfig.builder().build());
     DnsResponse response = responder.respond(question, catalog.snapshot());

@@ -8,7 +8,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.FixedCatalog;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -16,11 +16,11 @@ import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.WireBuffer;
+import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,10 +34,10 @@ import org.xbill.DNS.Type;
 
 /** Responses from a catalog that is not current. */
 class StalenessTest {
-  private static final Freshness UNKNOWN = Freshness.unknown("no seed has answered");
+  private static final Freshness UNKNOWN = Cause.UNAVAILABLE.unknown("no seed has answered");
 
-  private final FixedCatalog catalog =
-      new FixedCatalog()
+  private final FakeSource catalog =
+      new FakeSource()
           .node("n1", "10.0.0.1", Map.of())
           .node("a.rack", "10.0.0.2", Map.of())
           .instance(ServiceInstance.builder("web").node("n1").port(80).tags(List.of("a.b")))
@@ -52,11 +52,11 @@ class StalenessTest {
       server(DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")));
 
   private static Freshness staleFor(Duration age) {
-    return Freshness.stale(System.nanoTime() - age.toNanos(), "Consul is unreachable");
+    return Cause.UNAVAILABLE.stale(System.nanoTime() - age.toNanos(), "Consul is unreachable");
   }
 
   private WireExchange server(DnsConfig.Builder config) {
-    return new WireExchange(config.build(), catalog);
+    return new WireExchange(config.build(), catalog.front());
   }
 
   private static Message resolve(WireExchange server, String name) {
@@ -156,7 +156,7 @@ class StalenessTest {
 
   @Test
   void long_reason_is_cut_at_a_character() {
-    catalog.freshness(Freshness.unknown("x" + "ä".repeat(500)));
+    catalog.freshness(Cause.UNAVAILABLE.unknown("x" + "ä".repeat(500)));
     assertThat(summary(resolve("no.service.consul", "A")))
         .isEqualTo("SERVFAIL 0, 14 x" + "ä".repeat(74));
   }
@@ -188,7 +188,7 @@ class StalenessTest {
   @Test
   void query_waits_once_for_a_catalog_that_is_about_to_arrive() {
     catalog.freshness(UNKNOWN);
-    catalog.loaded = new CompletableFuture<>();
+    catalog.pending(true);
     for (String name : List.of("no.service.consul", "no.node.consul", "_no._tcp.dnssd.consul")) {
       QueryOutcome first = server.processor.respond(query(name, Type.A), 0);
       assertThat(first).isInstanceOf(AwaitsLoad.class);

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -47,13 +48,14 @@ class RecursorTest {
 
   @BeforeEach
   void startResolver() throws IOException {
-    FixedCatalog external = new FixedCatalog().node("n1", "192.0.2.1", Map.of());
+    FakeSource external = new FakeSource().node("n1", "192.0.2.1", Map.of());
     for (int i = 1; i <= 100; i++) {
       external.instance(
           ServiceInstance.builder("many").port(0).id("i" + i).node("n1").address("192.0.2." + i));
     }
     resolver =
-        DnsServer.start(DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external);
+        DnsServer.start(
+            DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.front());
   }
 
   @AfterEach
@@ -68,7 +70,7 @@ class RecursorTest {
             .timeout(Duration.ofSeconds(10))
             .build();
     DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load());
+    return DnsServer.start(config, ConsulVectorCatalog.load().front());
   }
 
   private static Message udp(DnsServer server, byte[] query) throws IOException {
@@ -142,8 +144,8 @@ class RecursorTest {
     return (InetSocketAddress) held.getLocalSocketAddress();
   }
 
-  private static FixedCatalog empty() {
-    return new FixedCatalog();
+  private static ServiceCatalog empty() {
+    return new FakeSource().front();
   }
 
   @Test

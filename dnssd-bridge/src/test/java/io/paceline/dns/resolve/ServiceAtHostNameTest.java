@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -36,8 +36,8 @@ class ServiceAtHostNameTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  private final FixedCatalog external = new FixedCatalog();
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
+  private final FakeSource external = new FakeSource();
+  private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
   private DnsServer resolver;
   private DnsServer server;
 
@@ -45,7 +45,8 @@ class ServiceAtHostNameTest {
   void start() throws IOException {
     external.node("db", "192.0.2.1", Map.of()).node("alias", "db.node.example", Map.of());
     resolver =
-        DnsServer.start(DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external);
+        DnsServer.start(
+            DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.front());
     server = start(resolver.address(), Duration.ofSeconds(10));
   }
 
@@ -56,7 +57,7 @@ class ServiceAtHostNameTest {
             .timeout(timeout)
             .build();
     return DnsServer.start(
-        DnsConfig.builder().bind(ANY_PORT).recursors(recursors).build(), catalog);
+        DnsConfig.builder().bind(ANY_PORT).recursors(recursors).build(), catalog.front());
   }
 
   @AfterEach
@@ -177,7 +178,7 @@ class ServiceAtHostNameTest {
                 .domain("example")
                 .ttls(TtlConfig.builder().node(Duration.ofMinutes(1)).build())
                 .build(),
-            external);
+            external.front());
     for (int i = 0; i < 10; i++) {
       assertThat(records(resolve("direct.service.consul", Type.A), Section.ANSWER)).hasSize(2);
     }

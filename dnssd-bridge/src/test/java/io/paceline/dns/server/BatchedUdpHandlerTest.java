@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.sun.management.ThreadMXBean;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.DatagramPacket;
@@ -55,12 +55,12 @@ class BatchedUdpHandlerTest {
   /** From the socket and back to it, by the counter of the server's own thread. */
   @Test
   void datagram_is_answered_without_allocating() throws IOException {
-    var catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
+    var catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
     catalog.instance(ServiceInstance.builder("web").id("i1").node("n1").port(80));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var config = DnsConfig.builder().bind(address).eventLoops(1).build();
     long fewest = Long.MAX_VALUE;
-    try (DnsServer server = DnsServer.start(config, catalog);
+    try (DnsServer server = DnsServer.start(config, catalog.front());
         DatagramSocket client = new DatagramSocket()) {
       client.setSoTimeout(TIMEOUT_MILLIS);
       client.connect(server.address());

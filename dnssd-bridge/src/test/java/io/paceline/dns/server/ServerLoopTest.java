@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class ServerLoopTest {
   @Test
   void a_socket_that_is_queued_at_the_shutdown_is_registered_and_closed() throws Exception {
     DnsConfig config = DnsConfig.builder().build();
-    var server = new WireExchange(config, new FixedCatalog());
+    var server = new WireExchange(config, new FakeSource().front());
     NettyTransport transport = NettyTransport.best();
     var loop = new ServerLoop(config, Thread::new, transport, server.processor, null, false);
     CompletableFuture<Void> busy = new CompletableFuture<>();

@@ -122,7 +122,7 @@ class SocketEdgeCasesTest {
     servers = new ArrayList<>();
     for (String address : Suite.cases(List.of("127.0.0.1"), List.of("::1")).toList()) {
       DnsConfig config = LoopbackDns.config(address).build();
-      servers.add(DnsServer.start(config, ConsulVectorCatalog.load()));
+      servers.add(DnsServer.start(config, ConsulVectorCatalog.load().front()));
     }
   }
 

@@ -3,9 +3,9 @@ package io.paceline.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.net.NoRouteToHostException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class UdpHandlerTest {
   @Test
   void rejected_send_and_bug_are_counted_apart() {
     DnsConfig config = DnsConfig.builder().build();
-    var server = new WireExchange(config, new FixedCatalog());
+    var server = new WireExchange(config, new FakeSource().front());
     var loop =
         new ServerLoop(config, Thread::new, NettyTransport.best(), server.processor, null, false);
     var channel = new EmbeddedChannel(new UdpHandler(loop));

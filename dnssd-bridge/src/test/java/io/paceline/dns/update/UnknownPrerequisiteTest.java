@@ -2,11 +2,11 @@ package io.paceline.dns.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Freshness;
-import io.paceline.dns.FixedCatalog;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -16,14 +16,14 @@ class UnknownPrerequisiteTest {
 
   @Test
   void prerequisite_is_neither_met_nor_unmet_but_a_plain_update_is_applied() throws IOException {
-    FixedCatalog catalog = new FixedCatalog();
-    catalog.freshness(Freshness.unknown("no seed has answered"));
+    FakeSource catalog = new FakeSource();
+    catalog.freshness(Cause.UNAVAILABLE.unknown("no seed has answered"));
     try (var server =
         new UpdatableServer(
             GossipConfig.local("n1"),
             UpdateConfig.builder(),
             DnsConfig.builder(),
-            node -> catalog)) {
+            node -> catalog.front())) {
       assertThat(server.update("absent a._web._tcp; " + ADD)).isEqualTo("SERVFAIL");
       assertThat(server.update("present a._web._tcp; " + ADD)).isEqualTo("SERVFAIL");
       assertThat(server.registrations()).isEmpty();

@@ -80,7 +80,7 @@ public final class UpdatableServer implements AutoCloseable {
       config.bind(ANY_PORT).eventLoops(1).node(node.name());
       dns =
           DnsServer.start(
-              config.updates(updates.build()).build(), catalog.apply(node), node.catalog());
+              config.updates(updates.build()).build(), catalog.apply(node), node.registry());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -171,7 +171,7 @@ public final class UpdatableServer implements AutoCloseable {
   }
 
   List<ServiceInstance> registrations() {
-    return node.catalog().registrations();
+    return node.registry().registrations();
   }
 
   @Override

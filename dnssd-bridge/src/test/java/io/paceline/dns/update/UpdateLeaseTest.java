@@ -72,7 +72,7 @@ class UpdateLeaseTest {
   void renewal_revives_an_instance_that_has_just_expired() throws IOException {
     try (var server = new UpdatableServer("n1")) {
       server.apply(ADD);
-      server.node.catalog().report(ID, lease(server).id(), CheckResult.critical("expired")).join();
+      server.node.registry().report(ID, lease(server).id(), CheckResult.critical("expired")).join();
       assertThat(server.query(ID, Type.SRV)).isEmpty();
 
       server.apply(ADD);
@@ -112,7 +112,7 @@ class UpdateLeaseTest {
   }
 
   private static HealthCheck lease(UpdatableServer server) {
-    return requireNonNull(server.node.catalog().checks().get("lease:" + ID)).check();
+    return requireNonNull(server.node.registry().checks().get("lease:" + ID)).check();
   }
 
   private static EDNSOption option(String hex) {

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.dns.DnsServer;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Promise;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -171,7 +171,7 @@ class UpdateSignatureTest {
     DnsConfig config =
         DnsConfig.builder().node("n1").updates(UpdateConfig.builder().keys(keys).build()).build();
 
-    assertThatThrownBy(() -> DnsServer.start(config, new FixedCatalog()))
+    assertThatThrownBy(() -> DnsServer.start(config, new FakeSource().front()))
         .hasMessageContaining("need a registry");
   }
 

@@ -109,7 +109,7 @@ class UpdateTest {
 
   @Test
   void later_update_changes_only_what_it_names() throws IOException {
-    server.node.catalog().drain("a._web._tcp", Duration.ofHours(1)).join();
+    server.node.registry().drain("a._web._tcp", Duration.ofHours(1)).join();
 
     server.apply("add A._WEB._tcp SRV 0 0 90 host");
     server.apply("add host A 10.0.0.8");
@@ -321,7 +321,7 @@ class UpdateTest {
             .meta(meta)
             .build();
 
-    server.node.catalog().register(copy).join();
+    server.node.registry().register(copy).join();
 
     assertThat(server.query("host", Type.A)).containsExactly("10.0.0.7");
     assertThat(server.update("delete b._web._tcp")).isEqualTo("REFUSED");
@@ -331,10 +331,10 @@ class UpdateTest {
   @Promise("D2")
   void instances_of_other_owners_count_for_prerequisites_and_cannot_be_changed()
       throws IOException {
-    server.node.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    server.node.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     server
         .node
-        .catalog()
+        .registry()
         .register(ServiceInstance.builder("db").port(0).id("c._web._tcp").build())
         .join();
     try (var peer = new UpdatableServer("n2")) {
@@ -357,7 +357,7 @@ class UpdateTest {
   @Promise("D2")
   void stalled_registry_delays_no_query_and_one_of_the_waiting_claims_wins() throws IOException {
     var stall = new CompletableFuture<Boolean>();
-    server.node.catalog().change(draft -> stall.join());
+    server.node.registry().change(draft -> stall.join());
     try (Socket socket = server.connect()) {
       for (int i = 0; i <= UpdateProcessor.PENDING_MAX; i++) {
         Message claim = message("absent b._web._tcp; " + SECOND);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
@@ -79,7 +80,7 @@ class DatacenterFailoverTest {
   void nothing_is_denied_until_the_linked_datacenters_are_known() {
     world
         .put("dc1", ServiceInstance.builder("db").port(0))
-        .freshness(Freshness.unknown("starting"));
+        .freshness(Cause.UNAVAILABLE.unknown("starting"));
     List<String> names = List.of("web.service", "web.service.dc2", "n.node.dc2");
     assertThat(names).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.SERVFAIL);
     assertThat(data(resolve("db.service", Type.A))).containsExactly("10.0.0.1");

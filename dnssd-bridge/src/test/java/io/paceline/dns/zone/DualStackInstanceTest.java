@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,8 +15,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 class DualStackInstanceTest {
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
-  private final WireExchange server = new WireExchange(DnsConfig.builder().build(), catalog);
+  private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
+  private final WireExchange server =
+      new WireExchange(DnsConfig.builder().build(), catalog.front());
   private final ServiceInstance.Builder web =
       ServiceInstance.builder("web")
           .node("n1")

@@ -8,10 +8,10 @@ import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class SelectionTest {
   private static final String BROWSED = "_web._tcp.dnssd.consul";
   private static final long NOW = WireExchange.NOW_SECONDS;
 
-  private final FixedCatalog catalog = new FixedCatalog();
+  private final FakeSource catalog = new FakeSource();
   private WireExchange server = server(UnaryOperator.identity());
   private long nowSeconds = NOW;
 
@@ -50,7 +50,8 @@ class SelectionTest {
     for (int i = 1; i <= 9; i++) {
       catalog.node("n" + i, "10.0.0." + i, Map.of());
     }
-    return new WireExchange(settings.apply(DnsConfig.builder().node("n9")).build(), catalog);
+    return new WireExchange(
+        settings.apply(DnsConfig.builder().node("n9")).build(), catalog.front());
   }
 
   private void select(

@@ -9,12 +9,12 @@ import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,8 @@ import org.xbill.DNS.Type;
 
 /** DNS service discovery by unicast (RFC 6763). */
 class ServiceDiscoveryTest {
-  private final FixedCatalog catalog =
-      new FixedCatalog()
+  private final FakeSource catalog =
+      new FakeSource()
           .node("n1", "10.0.0.1", Map.of())
           .node("al:web", "10.0.0.8", Map.of())
           .node("n6", "2001:db8::6", Map.of());
@@ -43,7 +43,7 @@ class ServiceDiscoveryTest {
               .browsingDomains(List.of("svc.example", "other.example"))
               .reverseZones(List.of("10.in-addr.arpa"))
               .build(),
-          catalog);
+          catalog.front());
 
   private static ServiceInstance.Builder web(String id) {
     return ServiceInstance.builder("web").id(id).node("n1").port(8080);
@@ -253,7 +253,8 @@ class ServiceDiscoveryTest {
 
   @Test
   void longest_zone_wins_where_one_lies_below_the_other() {
-    WireExchange nested = new WireExchange(DnsConfig.builder().build(), catalog.instance(web("a")));
+    WireExchange nested =
+        new WireExchange(DnsConfig.builder().build(), catalog.instance(web("a")).front());
     Message response = nested.udp(RawQuery.of("_web._tcp.dnssd.consul", Type.PTR).build());
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
     Message soa = nested.udp(RawQuery.of("x.dnssd.consul", Type.A).build());

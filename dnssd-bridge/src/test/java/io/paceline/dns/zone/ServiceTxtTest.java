@@ -11,13 +11,13 @@ import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.update.UpdatableServer;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
+import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ class ServiceTxtTest {
   private static final String WEB = "_web._tcp.service.consul";
   private static final String TARGET = "srv-target=n1.node.dc1.consul.";
 
-  private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
+  private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
   private final WireExchange server = server(ResponseConfig.builder());
   private final WireExchange revealing = server(ResponseConfig.builder().txtTagsAndMeta(true));
 
@@ -312,7 +312,8 @@ class ServiceTxtTest {
   }
 
   private WireExchange server(ResponseConfig.Builder responses) {
-    return new WireExchange(DnsConfig.builder().responses(responses.build()).build(), catalog);
+    return new WireExchange(
+        DnsConfig.builder().responses(responses.build()).build(), catalog.front());
   }
 
   private static ServiceInstance.Builder web(int port) {

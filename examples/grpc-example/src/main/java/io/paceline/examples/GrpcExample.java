@@ -57,7 +57,7 @@ public final class GrpcExample {
             .build()
             .start();
     ServiceInstance orders = ServiceInstance.builder("orders").port(server.getPort()).build();
-    node.catalog().register(orders).join();
+    node.registry().register(orders).join();
     return server;
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimProtocol;
@@ -17,11 +18,22 @@ public final class CatalogFreshness {
   /** An idle engine has an input every few seconds. After this gap, peers have declared it dead. */
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  private static final String JOINING = "joining the cluster";
-  private static final String NOT_JOINED = "no seed or former peer has answered yet";
-  private static final String CATCHING_UP = "loading the catalog from peers";
-  private static final String ISOLATED = "this member has lost contact with most of its peers";
-  private static final String STOPPED = "this member has left or stopped";
+  /** Why the catalog is not current. */
+  private enum Problem {
+    JOINING(Cause.LOADING, "joining the cluster"),
+    NOT_JOINED(Cause.UNAVAILABLE, "no seed or former peer has answered yet"),
+    CATCHING_UP(Cause.LOADING, "loading the catalog from peers"),
+    ISOLATED(Cause.UNAVAILABLE, "this member has lost contact with most of its peers"),
+    STOPPED(Cause.STOPPED, "this member has left or stopped");
+
+    final Cause cause;
+    final String reason;
+
+    Problem(Cause cause, String reason) {
+      this.cause = cause;
+      this.reason = reason;
+    }
+  }
 
   private final SwimProtocol swim;
   private final SerfProtocol serf;
@@ -45,16 +57,6 @@ public final class CatalogFreshness {
     this.catalog = catalog;
     this.search = new ClusterSearch(seeds);
     this.isolation = isolation;
-  }
-
-  /** Whether a member's catalog with this freshness is expected to be current in a moment. */
-  public static boolean isArriving(Freshness freshness) {
-    return freshness.reason().equals(JOINING) || freshness.reason().equals(CATCHING_UP);
-  }
-
-  /** Whether a member's catalog is stale only because the member was told to leave or stop. */
-  public static boolean isStopped(Freshness freshness) {
-    return freshness.reason().equals(STOPPED);
   }
 
   void start(long nowNanos) {
@@ -99,35 +101,37 @@ public final class CatalogFreshness {
       wasComplete = true;
       search.end(); // a peer with a complete catalog has found the cluster
     }
-    publish(reason(isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
+    publish(problem(isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
     lastInputNanos = nowNanos;
   }
 
-  /** Why the catalog is not current; null if it is. */
-  private @Nullable String reason(boolean isolated) {
+  /** Returns null if the catalog is current. */
+  private @Nullable Problem problem(boolean isolated) {
     if (stopped) {
-      return STOPPED;
+      return Problem.STOPPED;
     }
     if (isolated) {
-      return ISOLATED;
+      return Problem.ISOLATED;
     }
     if (search.isSearching()) {
-      return search.isPromising() ? JOINING : NOT_JOINED;
+      return search.isPromising() ? Problem.JOINING : Problem.NOT_JOINED;
     }
-    return catalog.isCatchingUp() ? CATCHING_UP : null;
+    return catalog.isCatchingUp() ? Problem.CATCHING_UP : null;
   }
 
-  private void publish(@Nullable String reason, long lastCurrentNanos) {
-    if (reason == null) {
+  private void publish(@Nullable Problem problem, long lastCurrentNanos) {
+    if (problem == null) {
       staleSinceNanos = null;
       catalog.freshness(Freshness.CURRENT);
     } else if (wasComplete) {
       long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
       staleSinceNanos = since;
       catalog.freshness(
-          stopped ? Freshness.stale(since, reason) : Freshness.partial(since, reason));
+          stopped
+              ? problem.cause.stale(since, problem.reason)
+              : problem.cause.partial(since, problem.reason));
     } else {
-      catalog.freshness(Freshness.unknown(reason));
+      catalog.freshness(problem.cause.unknown(problem.reason));
     }
   }
 }

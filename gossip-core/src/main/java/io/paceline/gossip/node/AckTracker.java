@@ -1,7 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.Command;
@@ -19,13 +19,13 @@ final class AckTracker {
       Acknowledgements.of(0, List.of("members that are out of reach"));
 
   private final NettyDriver driver;
-  private final CatalogWatches watches;
+  private final MemorySource catalog;
   private final AtomicLong tokens = new AtomicLong();
   private final Map<Long, CompletableFuture<Acknowledgements>> waiting = new ConcurrentHashMap<>();
 
-  AckTracker(NettyDriver driver, CatalogWatches watches) {
+  AckTracker(NettyDriver driver, MemorySource catalog) {
     this.driver = driver;
-    this.watches = watches;
+    this.catalog = catalog;
   }
 
   /** Waits for the peers, and for the listeners of this node, which may be callers too. */
@@ -35,7 +35,7 @@ final class AckTracker {
     waiting.put(token, ofPeers);
     return driver
         .commands(List.of(new Command.AwaitAcks(token)))
-        .thenCompose(begun -> watches.delivered())
+        .thenCompose(begun -> catalog.delivered())
         .thenCompose(delivered -> ofPeers)
         .whenCompleteAsync((outcome, failure) -> waiting.remove(token), SharedThreads.EXECUTOR);
   }
@@ -43,14 +43,14 @@ final class AckTracker {
   void onAcknowledged(long token, Acknowledgements outcome) {
     CompletableFuture<Acknowledgements> ofPeers = waiting.get(token);
     if (ofPeers != null) {
-      boolean knowsMembers = watches.snapshot().sourceFreshness().isCurrent();
+      boolean knowsMembers = catalog.snapshot().sourceFreshness().isCurrent();
       ofPeers.complete(knowsMembers ? outcome : outcome.and(CUT_OFF));
     }
   }
 
   void onDeliveryAwaited() {
     Futures.logFailure(
-        watches.delivered().thenRun(() -> driver.commands(List.of(new Command.Delivered()))));
+        catalog.delivered().thenRun(() -> driver.commands(List.of(new Command.Delivered()))));
   }
 
   void close() {

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
@@ -34,17 +34,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
- * #state}, {@link #watches}, {@link #coordinates} and the handlers of queries belongs to the
+ * #state}, {@link #catalog}, {@link #coordinates} and the handlers of queries belongs to the
  * engine's thread.
  */
 public final class NodeEvents implements EngineOwner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource catalog = new MemorySource();
   private final CoordinateWatches coordinates = new CoordinateWatches();
   private final JoinTracker joins = new JoinTracker();
   private final SeedLog seeds = new SeedLog();
-  private final CatalogArrival arrival = new CatalogArrival();
+  private final FreshnessLog freshnessLog = new FreshnessLog();
   private final QueryTracker queries = new QueryTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
 
@@ -83,7 +83,7 @@ public final class NodeEvents implements EngineOwner {
 
   /** Starts to track acks. Call it once, before the engine starts. */
   AckTracker trackAcks(NettyDriver driver) {
-    AckTracker tracker = new AckTracker(driver, watches);
+    AckTracker tracker = new AckTracker(driver, catalog);
     acks = tracker;
     return tracker;
   }
@@ -92,9 +92,9 @@ public final class NodeEvents implements EngineOwner {
   public void onState(NodeState newState) {
     NodeState last = state;
     state = newState;
-    if (watches.snapshot() != newState.catalog()) {
-      watches.publish(newState.catalog());
-      arrival.onPublished(newState.catalog().freshness());
+    if (catalog.snapshot() != newState.catalog()) {
+      catalog.publish(newState.catalog());
+      freshnessLog.onPublished(newState.catalog().freshness());
     }
     if (last == null || last.members() != newState.members()) {
       store.keepPeers(newState.members());
@@ -179,12 +179,8 @@ public final class NodeEvents implements EngineOwner {
     return current;
   }
 
-  CatalogWatches watches() {
-    return watches;
-  }
-
-  CatalogArrival arrival() {
-    return arrival;
+  MemorySource catalog() {
+    return catalog;
   }
 
   public CoordinateWatches coordinates() {
@@ -255,7 +251,6 @@ public final class NodeEvents implements EngineOwner {
   }
 
   public void close() {
-    watches.close();
     Optional.ofNullable(acks).ifPresent(AckTracker::close);
     synchronized (this) { // several threads may close the node
       joins.close();

@@ -112,7 +112,7 @@ public final class NodeMetrics {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
-    gathered.addFreshness(catalog.snapshot().freshness());
+    gathered.addFreshness(catalog.front().snapshot().freshness());
     gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());

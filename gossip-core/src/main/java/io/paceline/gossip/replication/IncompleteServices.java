@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
 import java.util.Collection;
@@ -33,14 +34,13 @@ final class IncompleteServices {
     REFUSED
   }
 
-  private record Cause(Kind kind, String member) {
-    static final Comparator<Cause> ORDER =
-        Comparator.comparing(Cause::kind).thenComparing(Cause::member);
+  private record Key(Kind kind, String member) {
+    static final Comparator<Key> ORDER = Comparator.comparing(Key::kind).thenComparing(Key::member);
   }
 
   private final SnapshotBuilder builder;
-  private final Map<Cause, Set<String>> byCause = new TreeMap<>(Cause.ORDER);
-  private final Map<String, NavigableMap<Cause, Freshness>> byService = new TreeMap<>();
+  private final Map<Key, Set<String>> byCause = new TreeMap<>(Key.ORDER);
+  private final Map<String, NavigableMap<Key, Freshness>> byService = new TreeMap<>();
 
   private Freshness catalog = Freshness.CURRENT;
 
@@ -50,43 +50,44 @@ final class IncompleteServices {
 
   /** A member is shown with these tags, or is hidden if there are none. */
   void onTags(String member, Map<String, String> tags) {
-    Cause cause = new Cause(Kind.ANNOUNCED, member);
+    Key cause = new Key(Kind.ANNOUNCED, member);
     remove(cause);
     String tag = tags.get(CatalogProtocol.INCOMPLETE_TAG);
     if (tag != null) {
       add(
           cause,
           Stream.of(tag.split(",")).filter(Names::isValid),
-          Freshness.unknown("the imports of " + member + " are incomplete"));
+          Cause.INCOMPLETE.unknown("the imports of " + member + " are incomplete"));
     }
   }
 
   void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     add(
-        new Cause(Kind.UNCONFIRMED, member),
+        new Key(Kind.UNCONFIRMED, member),
         hidden.stream().map(ServiceInstance::service),
-        Freshness.partial(nowNanos, "loading the services of " + member + ", which has returned"));
+        Cause.INCOMPLETE.partial(
+            nowNanos, "loading the services of " + member + ", which has returned"));
   }
 
   void endUnconfirmed(String member) {
-    remove(new Cause(Kind.UNCONFIRMED, member));
+    remove(new Key(Kind.UNCONFIRMED, member));
   }
 
   /** An instance of the service is hidden. Its member may yet refute the crash. */
   void onCrash(long sinceNanos, String member, String service) {
     add(
-        new Cause(Kind.CRASHED, member),
+        new Key(Kind.CRASHED, member),
         Stream.of(service),
-        Freshness.partial(sinceNanos, member.concat(" seems to have crashed")));
+        Cause.UNAVAILABLE.partial(sinceNanos, member.concat(" seems to have crashed")));
   }
 
   void endCrash(String member) {
-    remove(new Cause(Kind.CRASHED, member));
+    remove(new Key(Kind.CRASHED, member));
   }
 
   /** Replaces the services of a member's rejected changes. */
   void onRefused(String member, Collection<String> services, Freshness freshness) {
-    Cause cause = new Cause(Kind.REFUSED, member);
+    Key cause = new Key(Kind.REFUSED, member);
     remove(cause);
     if (!services.isEmpty()) {
       add(cause, services.stream(), freshness);
@@ -101,19 +102,19 @@ final class IncompleteServices {
     }
   }
 
-  private void add(Cause cause, Stream<String> names, Freshness freshness) {
+  private void add(Key cause, Stream<String> names, Freshness freshness) {
     List<String> services = names.map(Names::lowerCase).distinct().toList();
     byCause.computeIfAbsent(cause, first -> new TreeSet<>()).addAll(services);
     for (String service : services) {
-      var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Cause.ORDER));
+      var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Key.ORDER));
       causes.put(cause, freshness);
       show(service, causes);
     }
   }
 
-  private void remove(Cause cause) {
+  private void remove(Key cause) {
     for (String service : requireNonNullElse(byCause.remove(cause), Set.<String>of())) {
-      NavigableMap<Cause, Freshness> causes = requireNonNull(byService.get(service));
+      NavigableMap<Key, Freshness> causes = requireNonNull(byService.get(service));
       causes.remove(cause);
       if (causes.isEmpty()) {
         byService.remove(service);
@@ -124,7 +125,7 @@ final class IncompleteServices {
     }
   }
 
-  private void show(String service, NavigableMap<Cause, Freshness> causes) {
+  private void show(String service, NavigableMap<Key, Freshness> causes) {
     builder.freshness(service, causes.firstEntry().getValue().and(catalog));
   }
 }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.validation.Names;
 import java.util.HashSet;
@@ -57,7 +58,7 @@ final class RefusedLogs {
         new Refusal(
             before != null && before.state.isAheadOf(state) ? before.state : state,
             nowNanos + CatalogLimits.REFUSAL_NANOS,
-            before != null ? before.freshness : Freshness.partial(nowNanos, REASON),
+            before != null ? before.freshness : Cause.LIMIT.partial(nowNanos, REASON),
             before != null ? before.services : new TreeSet<>(Names.ORDER));
     byOwner.put(name, refusal);
     if (!unnamed.contains(name)) {
@@ -67,7 +68,7 @@ final class RefusedLogs {
         view.showRefused(name, refusal.services, refusal.freshness);
       }
       if (!named && unnamed.add(name) && unnamed.size() == 1) {
-        view.limitedFreshness(Freshness.partial(nowNanos, REASON));
+        view.limitedFreshness(Cause.LIMIT.partial(nowNanos, REASON));
       }
     }
     outbox.limitReached(

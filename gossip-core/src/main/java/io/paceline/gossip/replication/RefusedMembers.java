@@ -1,6 +1,7 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -27,7 +28,8 @@ final class RefusedMembers {
     lastNanos = nowNanos;
     if (!stale) {
       stale = true;
-      view.membersFreshness(Freshness.partial(nowNanos, "the members exceed a limit of this node"));
+      view.membersFreshness(
+          Cause.LIMIT.partial(nowNanos, "the members exceed a limit of this node"));
       onTimer(nowNanos);
     }
   }

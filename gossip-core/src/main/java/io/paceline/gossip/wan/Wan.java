@@ -1,8 +1,10 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,7 +12,19 @@ import java.util.concurrent.CompletableFuture;
  * A node's connection to other datacenters; see {@code docs/reference/datacenters.md}. It is idle
  * until the node's pool has a gateway. Safe for use by many threads.
  */
-public interface Wan extends RemoteCatalogs {
+public interface Wan {
+  /**
+   * Returns the linked datacenters, without the local one, in failover order: the current ones
+   * first, then by the configured order, round trip and name.
+   */
+  List<RemoteDatacenter> datacenters();
+
+  /**
+   * Returns whether {@link #datacenters} is complete. That is unknown after a start, until a
+   * gateway has found the linked datacenters. Read it before the list.
+   */
+  Freshness freshness();
+
   /** The bound WAN port; absent unless this node is a candidate for gateway. */
   Optional<InetSocketAddress> address();
 

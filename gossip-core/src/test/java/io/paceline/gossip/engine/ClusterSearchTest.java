@@ -3,6 +3,7 @@ package io.paceline.gossip.engine;
 import static io.paceline.gossip.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.message.PeerAddress;
 import java.time.Duration;
 import java.util.List;
@@ -17,11 +18,11 @@ class ClusterSearchTest {
     a.dns.put("seed", List.of(SEED));
     a.refuses(SEED);
     a.command(new Command.ExpectCluster(true, 0));
-    assertThat(CatalogFreshness.isArriving(a.freshness())).isTrue();
+    assertThat(Cause.LOADING.explains(a.freshness())).isTrue();
 
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMillis(10));
-    assertThat(CatalogFreshness.isArriving(a.freshness())).isFalse();
+    assertThat(Cause.LOADING.explains(a.freshness())).isFalse();
   }
 
   @Test

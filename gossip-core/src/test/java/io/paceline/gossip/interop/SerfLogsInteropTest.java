@@ -52,7 +52,7 @@ final class SerfLogsInteropTest {
         agent.awaitStatus("paceline-2", "alive");
       }
 
-      node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+      node.registry().register(ServiceInstance.builder("web").port(80).build()).join();
       await().until(() -> !other.catalog().lookup("web").entries().isEmpty());
       node.setTags(Map.of("role", "web")).join();
       other.fireEvent("deploy", new byte[0], false).join();

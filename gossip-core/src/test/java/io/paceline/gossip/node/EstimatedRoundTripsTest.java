@@ -106,19 +106,18 @@ final class EstimatedRoundTripsTest {
     // If the near member joined first, the far one could end up exactly between the two others,
     // which is a local minimum of Vivaldi.
     joinAndRegister(far, a);
-    await().until(() -> a.catalog().roundTrips().seconds("far") > 0.1);
+    await().until(() -> a.roundTrips().seconds("far") > 0.1);
     joinAndRegister(near, a);
     ServiceChooser web =
-        a.catalog()
-            .chooser("web")
+        a.chooser("web")
             .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
             .build();
 
     await().until(() -> a.catalog().lookup("web").entries().size() == 2);
     await().until(() -> nodes(web.selection().entries()).equals(List.of("near")));
 
-    RoundTrips roundTrips = a.catalog().roundTrips();
-    RoundTrips fromFar = a.catalog().roundTrips("far");
+    RoundTrips roundTrips = a.roundTrips();
+    RoundTrips fromFar = a.roundTrips("far");
     // On a busy machine, delayed pings distort coordinates and can cause false failures.
     await()
         .untilAsserted(
@@ -151,7 +150,7 @@ final class EstimatedRoundTripsTest {
 
   private static void joinAndRegister(GossipNode node, GossipNode seed) {
     node.join(List.of("127.0.0.1:" + seed.address().getPort())).join();
-    node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    node.registry().register(ServiceInstance.builder("web").port(80).build()).join();
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -115,7 +116,7 @@ class ReturnedOwnersTest {
   void a_service_is_never_fresher_than_its_catalog() {
     cluster.notifyDown("n1");
     cluster.notifyUp(reader, owner, false);
-    reader.catalog.freshness(Freshness.unknown("joining"));
+    reader.catalog.freshness(Cause.UNAVAILABLE.unknown("joining"));
     assertThat(view("web").freshness().isUnknown()).isTrue();
     reader.catalog.freshness(Freshness.CURRENT);
     assertThat(view("web").freshness().isStale()).isTrue();

@@ -36,7 +36,7 @@ final class GossipNodeRestartTest {
     GossipNode a = nodes.start(config("a"));
     GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
     GossipNode first = nodes.start(remembering, a);
-    first.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    first.registry().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitStatus(first, a, MemberStatus.ALIVE);
     first.abort();
@@ -45,10 +45,10 @@ final class GossipNodeRestartTest {
 
     awaitStatus(second, a, MemberStatus.ALIVE);
     awaitStatus(a, second, MemberStatus.ALIVE);
-    assertThat(second.catalog().registrations())
+    assertThat(second.registry().registrations())
         .extracting(ServiceInstance::port)
         .containsExactly(80);
-    second.catalog().register(ServiceInstance.builder("web").port(81).build()).join();
+    second.registry().register(ServiceInstance.builder("web").port(81).build()).join();
     await("the log of the second life replaces that of the first")
         .atMost(PATIENCE)
         .until(

@@ -1,7 +1,7 @@
 package io.paceline.gossip.transport;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.Command;
@@ -147,5 +147,5 @@ final class RecordingEngine implements GossipEngine {
     return Optional.empty();
   }
 
-  private static final CatalogSnapshot EMPTY = new CatalogWatches().snapshot();
+  private static final CatalogSnapshot EMPTY = new SnapshotBuilder().snapshot();
 }

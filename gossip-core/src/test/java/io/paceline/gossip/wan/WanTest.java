@@ -63,7 +63,7 @@ final class WanTest {
     GossipNode plain = start(peer(first, "e3"));
     for (int i = 0; i < 8; i++) { // more than one frame
       origin
-          .catalog()
+          .registry()
           .register(
               ServiceInstance.builder("web")
                   .port(0)
@@ -72,17 +72,17 @@ final class WanTest {
                   .build())
           .join();
     }
-    origin.catalog().register(ServiceInstance.builder("private").port(0).build()).join();
+    origin.registry().register(ServiceInstance.builder("private").port(0).build()).join();
 
     await(() -> !plain.wan().datacenters().isEmpty());
-    plain.wan().importService("private").join();
-    plain.wan().importService("WEB").join();
+    plain.catalog().load("private").join();
+    plain.catalog().load("WEB").join();
     await(() -> imported(plain, "web") == 8);
     assertThat(imported(plain, "private")).isZero();
     assertThat(plain.members()).extracting(Member::name).doesNotContain("w");
 
     (status(plain).links().get(0).peer().equals("e1") ? first : second).abort();
-    origin.catalog().deregister("web0").join();
+    origin.registry().deregister("web0").join();
     await(() -> imported(plain, "web") == 7);
   }
 
@@ -95,9 +95,9 @@ final class WanTest {
     origin.wan().exportFrom(other.catalog());
     CompletableFuture<Void> seen = new CompletableFuture<>();
     importer
-        .wan()
-        .watch(
-            () -> {
+        .catalog()
+        .watchAll(
+            snapshot -> {
               if (imported(importer, "db") == 1) {
                 seen.complete(null);
               }
@@ -106,7 +106,7 @@ final class WanTest {
     await(() -> !importer.wan().datacenters().isEmpty());
 
     other
-        .catalog()
+        .registry()
         .register(ServiceInstance.builder("db").port(0).tags(WanConfig.EXPORT_TAG).build())
         .join();
 
@@ -238,8 +238,8 @@ final class WanTest {
     GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0).wan(wan.build()));
     GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
 
-    origin.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
-    plain.wan().retain("web");
+    origin.registry().register(ServiceInstance.builder("web").port(0).build()).join();
+    plain.catalog().watch("web", event -> {});
 
     await(() -> imported(plain, "web") == 1);
   }
@@ -312,7 +312,7 @@ final class WanTest {
     GossipNode gateway =
         start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
     gateway
-        .catalog()
+        .registry()
         .register(
             ServiceInstance.builder("web")
                 .port(0)
@@ -367,7 +367,7 @@ final class WanTest {
   void a_node_without_gateways_is_idle() throws Exception {
     GossipNode node = start(member("West", "w"));
 
-    assertThat(node.wan().importService("web")).isDone();
+    assertThat(node.catalog().load("web")).isDone();
     assertThat(node.wan().address()).isEmpty();
     await(node.wan()::isReady);
     assertThat(status(node).datacenter()).isEqualTo("west");

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.access.Right;
@@ -111,7 +112,7 @@ public final class HttpApi implements HttpHandler {
 
   /** Collects what the API answers from. Not thread-safe. */
   public static final class Builder {
-    private final ServiceCatalog catalog;
+    private final CatalogFront catalog;
     private final ServiceRegistry registry;
     private final String node;
     private final List<Consumer<Router.Builder>> moreRoutes = new ArrayList<>();
@@ -127,7 +128,7 @@ public final class HttpApi implements HttpHandler {
     private Optional<ConsulAcls> acls = Optional.empty();
 
     private Builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
-      this.catalog = requireNonNull(catalog, "catalog");
+      this.catalog = CatalogFront.of(catalog);
       this.registry = requireNonNull(registry, "registry");
       this.node = requireNonNull(node, "node");
     }
@@ -170,7 +171,7 @@ public final class HttpApi implements HttpHandler {
      */
     public Builder gossip(GossipNode value) {
       gossip = Optional.of(value);
-      return roundTripsFrom(value.catalog()::roundTrips);
+      return roundTripsFrom(value::roundTrips);
     }
 
     /**
@@ -209,7 +210,7 @@ public final class HttpApi implements HttpHandler {
               catalog, RequestPool.EXECUTOR, reply -> withAclPolicy(reply, cachedPolicy));
       agent.watch(blocking::onChange);
 
-      Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
+      Router.Builder routes = Router.builder().afterWrite(catalog.source()::caughtUp);
       if (passThrough.isPresent()) {
         passThrough.get().addTo(routes); // the servers apply their ACLs themselves
       } else {

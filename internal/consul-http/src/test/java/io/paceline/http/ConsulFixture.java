@@ -5,6 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,12 +16,12 @@ public final class ConsulFixture {
 
   private ConsulFixture() {}
 
-  public static TestCatalog catalog() {
-    TestCatalog catalog = new TestCatalog().with(node(SELF, "127.0.0.1", Map.of(), Map.of()));
-    catalog.with(node("n1", "10.0.0.1", Map.of("rack", "r1"), wan("10.0.0.1", "198.51.100.1")));
-    catalog.with(node("n2", "10.0.0.2", Map.of(), Map.of()));
-    catalog.with(node("n3", "10.0.0.3", Map.of(), Map.of()));
-    catalog.with(
+  public static FakeSource catalog() {
+    FakeSource catalog = new FakeSource().node(node(SELF, "127.0.0.1", Map.of(), Map.of()));
+    catalog.node(node("n1", "10.0.0.1", Map.of("rack", "r1"), wan("10.0.0.1", "198.51.100.1")));
+    catalog.node(node("n2", "10.0.0.2", Map.of(), Map.of()));
+    catalog.node(node("n3", "10.0.0.3", Map.of(), Map.of()));
+    catalog.instance(
         ServiceInstance.builder("web")
             .id("webA")
             .node("n1")
@@ -30,14 +31,14 @@ public final class ConsulFixture {
             .meta(Map.of("version", "2"))
             .weights(Weights.of(10, 1))
             .build());
-    catalog.with(web("webB", "n1", 8081).tags("v1").build());
-    catalog.with(
+    catalog.instance(web("webB", "n1", 8081).tags("v1").build());
+    catalog.instance(
         web("webC", "n2", 8082)
             .checks(List.of(check("c", HealthStatus.CRITICAL, "connection refused")))
             .build());
-    catalog.with(
+    catalog.instance(
         web("webD", "n3", 8083).checks(List.of(check("d", HealthStatus.WARNING, ""))).build());
-    return catalog.with(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
+    return catalog.instance(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
   }
 
   private static NodeEntry node(

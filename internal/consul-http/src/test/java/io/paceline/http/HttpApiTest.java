@@ -10,6 +10,7 @@ import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +26,9 @@ class HttpApiTest {
       LocalRegistry.of(
           ConsulFixture.SELF, new Unpublished(), (probe, timeout) -> new CompletableFuture<>());
 
-  private final TestCatalog catalog = ConsulFixture.catalog();
-  private final HttpApi api = HttpApi.builder(catalog, registry, ConsulFixture.SELF).build();
+  private final FakeSource catalog = ConsulFixture.catalog();
+  private final HttpApi api =
+      HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF).build();
 
   @Test
   void reads_show_the_catalog() {
@@ -44,7 +46,7 @@ class HttpApiTest {
     CompletableFuture<HttpReply> held = send("GET", path + "&index=" + index, "");
     assertThat(held).isNotDone();
 
-    catalog.with(ServiceInstance.builder("db").port(0).node("n1").build());
+    catalog.instance(ServiceInstance.builder("db").port(0).node("n1").build());
 
     assertThat(held.join().body().utf8()).contains("\"Service\":\"db\"");
   }
@@ -67,7 +69,7 @@ class HttpApiTest {
   @Test
   void an_added_route_may_not_replace_one_of_the_api() {
     HttpApi.Builder builder =
-        HttpApi.builder(catalog, registry, ConsulFixture.SELF)
+        HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF)
             .routes(routes -> routes.get("/v1/catalog/nodes", Right.READ, api));
     assertThatIllegalArgumentException().isThrownBy(builder::build);
   }
@@ -84,7 +86,7 @@ class HttpApiTest {
   private final class Unpublished implements RegistryOwner {
     @Override
     public ServiceCatalog catalog() {
-      return catalog;
+      return catalog.front();
     }
 
     @Override

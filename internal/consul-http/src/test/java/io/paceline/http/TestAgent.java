@@ -7,6 +7,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -47,26 +48,26 @@ public final class TestAgent implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    ServiceCatalog services = catalog.apply(node);
+    CatalogFront services = CatalogFront.of(catalog.apply(node));
     Function<String, RoundTrips> estimates = member -> roundTrips.apply(member);
     local =
         new LocalAgent(
             node.name(),
             "dc1",
             services,
-            node.catalog(),
+            node.registry(),
             Optional.of(node),
             estimates,
             new PoolDatacenters());
     api =
-        HttpApi.builder(services, node.catalog(), node.name())
+        HttpApi.builder(services, node.registry(), node.name())
             .gossip(node)
             .roundTripsFrom(estimates)
             .build();
   }
 
   public ServiceRegistry registry() {
-    return node.catalog();
+    return node.registry();
   }
 
   /**

@@ -79,7 +79,7 @@ class KubernetesPodsTest {
             config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), bootId);
     member =
         GossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDirectory(data).build());
-    pods.registerIn(member.catalog(), services -> member.setIncompleteServices("pods", services));
+    pods.registerIn(member.registry(), services -> member.setIncompleteServices("pods", services));
     member.startGossip();
   }
 
@@ -191,7 +191,7 @@ class KubernetesPodsTest {
             "InvalidAnnotation: paceline.io/port (\"https\") must be 1 to 65535, or the name of a"
                 + " container's port");
     assertThat(api.events(refused)).singleElement().asString().startsWith("RegistrationRefused");
-    assertThat(member.catalog().registrations()).isEmpty();
+    assertThat(member.registry().registrations()).isEmpty();
   }
 
   @Test

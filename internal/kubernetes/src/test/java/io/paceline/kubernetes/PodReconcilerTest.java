@@ -45,7 +45,7 @@ class PodReconcilerTest {
                     instance ->
                         Arguments.require(instance.port() != 13, "port", 13, "not be unlucky"))
                 .build());
-    registry = node.catalog();
+    registry = node.registry();
     reconciler =
         new PodReconciler(
             registry, allowing("default:web*", "shop:*")::allows, Duration.ofHours(1));

@@ -2,6 +2,8 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -12,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
 public final class OverviewApi {
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final String dnsDomain;
   private final DownServices down;
 
   /** For an agent that answers from this catalog, of which gossip's is a part. */
   public OverviewApi(ServiceCatalog catalog, ServiceCatalog gossip, String dnsDomain) {
-    this.catalog = catalog;
+    this.catalog = CatalogFront.of(catalog);
     this.dnsDomain = dnsDomain;
     // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
 
@@ -36,7 +38,7 @@ public final class OverviewApi {
   private CompletableFuture<Void> load() {
     return CompletableFuture.allOf(
         down.list().stream()
-            .map(one -> catalog.loadLocal(one.service()))
+            .map(one -> catalog.load(one.service(), Scope.LOCAL))
             .toArray(CompletableFuture<?>[]::new));
   }
 

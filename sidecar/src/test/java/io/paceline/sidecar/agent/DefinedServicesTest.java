@@ -35,7 +35,7 @@ class DefinedServicesTest {
     Files.writeString(
         files.resolve("web.yaml"), "{service: {name: web, port: 80, check: {id: up, ttl: 1h}}}");
     node = GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).build());
-    registry = node.catalog();
+    registry = node.registry();
     ServiceDirectory directory = new ServiceDirectory(files, CheckTargets.THIS_HOST);
     defined = DefinedServices.start(directory, registry, Optional.empty());
     reload();

@@ -71,7 +71,7 @@ final class NearAnswersTest {
         GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
     GossipNode node = GossipNode.start(config.tuning(eager).seeds(seed).build());
     opened((AutoCloseable) node::abort);
-    node.catalog().register(ServiceInstance.builder("web").port(port).build()).join();
+    node.registry().register(ServiceInstance.builder("web").port(port).build()).join();
   }
 
   /** The ports in the response to a client at that address. */

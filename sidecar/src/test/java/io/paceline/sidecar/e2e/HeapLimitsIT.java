@@ -260,7 +260,7 @@ final class HeapLimitsIT {
 
   private static void offer(GossipNode node, int services) {
     for (int i = 0; i < services; i++) {
-      node.catalog()
+      node.registry()
           .register(ServiceInstance.builder(node.name() + i).port(0).tags(TAGS).build())
           .join();
     }

@@ -6,7 +6,6 @@ import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
@@ -27,7 +26,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   private final Thread onExit = new Thread(this::leave, "paceline-consul-exit");
 
   // Guarded by this.
-  private @Nullable ConsulCatalog catalog;
+  private @Nullable ServiceCatalog catalog;
   private @Nullable RegistrationConfig config;
   private @Nullable AgentlessRegistration registration;
   private Function<String, ConsulToken> tokenOf = id -> ConsulToken.NONE;
@@ -50,7 +49,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
-      catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build());
+      catalog = servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build());
     }
     return catalog;
   }
@@ -110,9 +109,6 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   @Override
   public synchronized void close() {
     leave();
-    if (catalog != null) {
-      catalog.close();
-    }
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);
     } catch (IllegalStateException e) {

@@ -55,7 +55,7 @@ final class RegistryContractTest {
                   .bind("127.0.0.1", 0)
                   .serviceValidator(RegistrySync::requireValid)
                   .build());
-      registry = node.catalog();
+      registry = node.registry();
       stop = node::abort;
     } else {
       ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));

@@ -6,6 +6,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.wan.WanConfig;
@@ -38,7 +39,7 @@ final class Exports {
 
   private static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
 
-  private static final Freshness AT_LIMIT = Freshness.unknown("too little memory");
+  private static final Freshness AT_LIMIT = Cause.LIMIT.unknown("too little memory");
 
   /**
    * What a topic was last filled from. A catalog keeps the objects that did not change.

@@ -6,6 +6,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.collect.AsciiTrie;
 import io.paceline.gossip.wan.limits.WanLimits;
@@ -34,7 +35,7 @@ final class ImportedCatalog {
    */
   private static final int UNLISTED_MAX = 1_024;
 
-  private static final Freshness AT_LIMIT = Freshness.unknown("the limit of imports is reached");
+  private static final Freshness AT_LIMIT = Cause.LIMIT.unknown("the limit of imports is reached");
 
   /** The subscription to one topic. */
   private static final class Import {
@@ -248,7 +249,8 @@ final class ImportedCatalog {
       one.atOrigin = Freshness.CURRENT;
     } else if (one.atOrigin.isCurrent()) {
       one.atOrigin =
-          Freshness.partial(state.nowNanos, "datacenter " + datacenter + " may lack instances");
+          Cause.INCOMPLETE.partial(
+              state.nowNanos, "datacenter " + datacenter + " may lack instances");
     }
     if (one.topic.name.isDirectory()) {
       onListed(changes);
@@ -283,11 +285,11 @@ final class ImportedCatalog {
     long age = topic.ageNanos();
     return age < WanLimits.TIMEOUT_NANOS
         ? Freshness.CURRENT
-        : Freshness.stale(state.nowNanos - age, silence);
+        : Cause.UNAVAILABLE.stale(state.nowNanos - age, silence);
   }
 
   private Freshness missing(Topic topic) {
-    return topic.isRejected() ? AT_LIMIT : Freshness.unknown(silence);
+    return topic.isRejected() ? AT_LIMIT : Cause.UNAVAILABLE.unknown(silence);
   }
 
   /** Of a service that the directory does not list. */

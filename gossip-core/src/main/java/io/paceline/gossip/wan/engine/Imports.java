@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import java.time.Duration;
@@ -110,12 +111,12 @@ final class Imports {
     }
     String name = "datacenter " + route.datacenter();
     if (destination.link != null) {
-      return Freshness.stale(
+      return Cause.UNAVAILABLE.stale(
           state.nowNanos - route.ageNanos(), name + " has no current catalog at its gateways");
     }
     return state.policy.expires(state.since(destination.lostNanos))
-        ? Freshness.unknown(name + " is unreachable")
-        : Freshness.stale(destination.lostNanos, name + " is unreachable");
+        ? Cause.UNAVAILABLE.unknown(name + " is unreachable")
+        : Cause.UNAVAILABLE.stale(destination.lostNanos, name + " is unreachable");
   }
 
   List<RemoteDatacenter> datacenters() {

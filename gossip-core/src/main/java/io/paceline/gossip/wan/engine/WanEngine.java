@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wan.WanConfig;
@@ -44,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WanEngine {
   /** The freshness of what is about to arrive, so that a query may wait for it. */
-  public static final Freshness PENDING = Freshness.unknown("waiting for linked datacenters");
+  public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
   private static final Freshness UNLINKED =
-      Freshness.unknown("no gateway has reached the linked datacenters yet");
+      Cause.UNAVAILABLE.unknown("no gateway has reached the linked datacenters yet");
 
   /** A new gateway waits this long to be dialled. Its peers retry every 3 s. */
   private static final long DIAL_BACK_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -1,17 +1,14 @@
 package io.paceline.gossip.wan.node;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.SharedThreads;
-import io.paceline.gossip.wan.Wan;
 import io.paceline.validation.Names;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,19 +16,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The services that a member imports, and the queries that wait for them. A name is never refused.
- * The table stays bounded, because it keeps only names with imported instances, and the engine
- * limits those. Thread-safe.
+ * The services that a member imports. A name is never refused. The table stays bounded, because it
+ * keeps only names with imported instances, and the engine limits those. Thread-safe.
  */
 final class ImportedNames {
   /** Beyond this many names, those without imported instances are evicted. */
   static final int EVICTION_SIZE = 1_024;
 
   static final long ALL_NANOS = TimeUnit.MINUTES.toNanos(10);
-  private static final long WAIT_MILLIS = 1_000;
 
-  /** Names that queries wait for; further queries are answered at once, as unknown. */
-  private static final int WAITING_MAX = 32_768;
+  /** Beyond this many names, even those with a pending response are evicted. */
+  private static final int PENDING_MAX = 32_768;
 
   /** Old names that are examined for each new one. */
   private static final int EVICTION_SCAN = 8;
@@ -45,7 +40,6 @@ final class ImportedNames {
   private final ArrayDeque<String> evictionOrder = new ArrayDeque<>(); // guarded by this
   private final Map<String, Integer> retained = new HashMap<>(); // guarded by this
   private Map<String, Boolean> changes = new LinkedHashMap<>(); // guarded by this
-  private final Map<String, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
   private volatile long allQueriedNanos;
 
   /**
@@ -63,32 +57,19 @@ final class ImportedNames {
     this.onChanged = onChanged;
   }
 
-  /** See {@link Wan#importService}. */
-  CompletableFuture<Void> query(String service) {
+  /** Implements {@code RemoteCatalogs.request}. */
+  boolean request(String service) {
     String name = Names.lowerCase(service);
-    if (name.equals(Wan.ALL)) {
+    if (name.equals(ALL)) {
       allQueriedNanos = clockNanos.getAsLong();
     }
     if (!queried.contains(name)) {
       if (!Names.isValid(name)) {
-        return Futures.DONE;
+        return false;
       }
       add(name);
     }
-    return isPending.test(name) && waiting.size() < WAITING_MAX ? await(name) : Futures.DONE;
-  }
-
-  private CompletableFuture<Void> await(String name) {
-    CompletableFuture<Void> created = new CompletableFuture<>();
-    CompletableFuture<Void> response = waiting.putIfAbsent(name, created);
-    if (response == null) {
-      response = SharedThreads.completeAfter(Duration.ofMillis(WAIT_MILLIS), created, null);
-      response.thenRun(() -> waiting.remove(name, created));
-    }
-    if (!isPending.test(name)) { // it has arrived meanwhile
-      response.complete(null);
-    }
-    return response.thenApplyAsync(done -> null, SharedThreads.EXECUTOR); // off the loop
+    return isPending.test(name);
   }
 
   private synchronized void add(String name) {
@@ -103,7 +84,8 @@ final class ImportedNames {
   private void evict() {
     for (int i = 0; i < EVICTION_SCAN && queried.size() > EVICTION_SIZE; i++) {
       String name = evictionOrder.remove();
-      if (name.equals(Wan.ALL) || waiting.containsKey(name) || hasInstances.test(name)) {
+      boolean awaited = queried.size() <= PENDING_MAX && isPending.test(name);
+      if (name.equals(ALL) || awaited || hasInstances.test(name)) {
         evictionOrder.add(name);
       } else {
         queried.remove(name);
@@ -154,26 +136,16 @@ final class ImportedNames {
     return taken;
   }
 
-  /** Completes the queries whose responses have arrived. */
-  void settle() {
-    waiting.forEach(
-        (name, response) -> {
-          if (!isPending.test(name)) {
-            response.complete(null);
-          }
-        });
-  }
-
   /** Ends an import of all services that is no longer queried. */
   void expire() {
-    if (queried.contains(Wan.ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
+    if (queried.contains(ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
       endAll();
     }
   }
 
   private synchronized void endAll() {
-    queried.remove(Wan.ALL);
-    evictionOrder.remove(Wan.ALL);
-    noteQueried(Wan.ALL, false);
+    queried.remove(ALL);
+    evictionOrder.remove(ALL);
+    noteQueried(ALL, false);
   }
 }

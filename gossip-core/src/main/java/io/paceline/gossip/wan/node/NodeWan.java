@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan.node;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -8,8 +9,11 @@ import io.paceline.catalog.ListenException;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.Futures;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.Metric;
@@ -32,10 +36,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * engine starts when the pool has a candidate for gateway.
  */
 @SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
-public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
+public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoCloseable {
   private final WanConfig config;
 
   private final NettyDriver node;
@@ -52,14 +54,14 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private final NodeStore store;
   private final List<String> stored;
   private final ImportedNames names;
-  private final Set<CoalescedTask> watches = ConcurrentHashMap.newKeySet();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean feedDue = new AtomicBoolean();
 
   private volatile @Nullable WanDriver driver;
   private volatile Optional<InetSocketAddress> address = Optional.empty();
   private volatile List<RemoteDatacenter> datacenters = List.of();
   private volatile Freshness freshness;
-  private volatile @Nullable ServiceCatalog source;
+  private volatile @Nullable CatalogSource source;
   private volatile @Nullable Subscription sourceWatch;
   private volatile boolean started;
   private volatile boolean ready;
@@ -137,7 +139,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
         && event instanceof EngineEvent.Membership change
         && LanPool.isCandidate(change.event().member())) {
       freshness = WanEngine.PENDING;
-      watches.forEach(CoalescedTask::wake);
+      listeners.forEach(Runnable::run);
       driver = new WanDriver(node, Optional.empty(), this::publish);
       feedSoon();
     }
@@ -198,7 +200,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   }
 
   private CatalogSnapshot local() {
-    ServiceCatalog external = source;
+    CatalogSource external = source;
     return external == null ? events.state().catalog() : external.snapshot();
   }
 
@@ -206,8 +208,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     if (engine.datacenters() != datacenters || engine.freshness() != freshness) {
       datacenters = engine.datacenters();
       freshness = engine.freshness(); // after the list: readers take them in the other order
-      watches.forEach(CoalescedTask::wake);
-      names.settle();
+      listeners.forEach(Runnable::run);
     }
     names.expire();
   }
@@ -228,24 +229,26 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   }
 
   private boolean isPending(String service) {
-    boolean pending = freshness == WanEngine.PENDING;
+    boolean pending = isLoading(freshness);
     List<RemoteDatacenter> all = datacenters;
     for (int i = 0; i < all.size() && !pending; i++) {
       RemoteDatacenter one = all.get(i);
       pending =
           service.equals(ALL)
-              ? one.catalog().freshness() == WanEngine.PENDING
-              : one.mayHave(service)
-                  && one.catalog().service(service).freshness() == WanEngine.PENDING;
+              ? isLoading(one.catalog().freshness())
+              : one.mayHave(service) && isLoading(one.catalog().service(service).freshness());
     }
     return pending;
+  }
+
+  private static boolean isLoading(Freshness freshness) {
+    return Cause.LOADING.explains(freshness);
   }
 
   @Override
   public boolean isReady() {
     if (!ready && isJoined()) {
-      ready =
-          freshness != WanEngine.PENDING && config.imports().stream().noneMatch(this::isPending);
+      ready = !isLoading(freshness) && config.imports().stream().noneMatch(this::isPending);
     }
     return ready;
   }
@@ -261,8 +264,8 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> importService(String service) {
-    return mayExist(service) ? names.query(service) : Futures.DONE;
+  public boolean request(String service) {
+    return mayExist(service) && names.request(service);
   }
 
   @Override
@@ -271,31 +274,9 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   }
 
   @Override
-  public Subscription watch(Runnable listener, Executor executor) {
-    return new Watch(requireNonNull(listener, "listener"), requireNonNull(executor, "executor"));
-  }
-
-  private final class Watch implements Subscription, Runnable {
-    private final Runnable listener;
-    private final CoalescedTask task;
-
-    Watch(Runnable listener, Executor executor) {
-      this.listener = listener;
-      this.task = new CoalescedTask("a listener of datacenters", this, executor);
-      watches.add(task);
-      task.wake();
-    }
-
-    @Override
-    public void run() {
-      task.call(listener);
-    }
-
-    @Override
-    public void close() {
-      watches.remove(task);
-      task.close();
-    }
+  public Subscription subscribe(Runnable onChange) {
+    listeners.add(onChange);
+    return () -> listeners.remove(onChange);
   }
 
   @Override
@@ -308,8 +289,10 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     if (!config.externalSource() || source != null) {
       throw new IllegalStateException("exportFrom needs externalSource(true), and is called once");
     }
-    source = requireNonNull(external, "source");
-    sourceWatch = external.watchAll(snapshot -> feedSoon());
+    CatalogSource local = CatalogFront.of(external).source();
+    source = local;
+    sourceWatch = local.subscribe(SourceListener.of(this::feedSoon)).and(local.retain(ALL));
+    feedSoon();
   }
 
   @Override
@@ -344,6 +327,5 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     closed = true;
     Optional.ofNullable(sourceWatch).ifPresent(Subscription::close);
     Optional.ofNullable(driver).ifPresent(WanDriver::close);
-    watches.forEach(CoalescedTask::close);
   }
 }

@@ -13,6 +13,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.WireDocument;
 import io.paceline.gossip.cluster.Member;
@@ -118,7 +119,7 @@ final class WanEngineTest {
     west.deliver(new Subscribe(exported, 1, false, 0));
 
     catalog.remove("web", "node", "a");
-    catalog.freshness(Freshness.stale(gateway.nowNanos, "cut off"));
+    catalog.freshness(Cause.UNAVAILABLE.stale(gateway.nowNanos, "cut off"));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
     Peer south = gateway.linkTo("south");
     south.deliver(new Subscribe(exported, 1, true, 7));

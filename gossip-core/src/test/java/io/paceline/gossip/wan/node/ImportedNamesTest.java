@@ -1,14 +1,12 @@
 package io.paceline.gossip.wan.node;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.Futures;
-import io.paceline.gossip.wan.Wan;
 import io.paceline.testing.Promise;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
@@ -23,11 +21,11 @@ final class ImportedNamesTest {
   @Test
   @Promise("L6")
   void random_names_evict_neither_a_service_with_instances_nor_a_retained_one() {
-    names.query("WEB");
+    names.request("WEB");
     names.retain("watched");
-    names.query("watched");
+    names.request("watched");
     for (int i = 0; i < 3_000; i++) {
-      names.query("random" + i);
+      names.request("random" + i);
     }
 
     assertThat(wanted())
@@ -38,23 +36,24 @@ final class ImportedNamesTest {
   @Test
   void no_number_of_imported_services_keeps_a_further_one_out() {
     for (int i = 0; i < 20_000; i++) {
-      names.query("web" + i);
+      names.request("web" + i);
     }
-    names.query("db");
+    names.request("db");
 
     assertThat(wanted()).hasSize(20_001).contains("db");
   }
 
   @Test
-  void a_query_waits_only_while_a_response_is_pending() {
+  void a_name_is_pending_and_is_not_evicted_until_its_response_arrives() {
     pending.add("db");
-    CompletableFuture<Void> first = names.query("db");
-    assertThat(first).isNotSameAs(Futures.DONE);
+    assertThat(names.request("db")).isTrue();
+    for (int i = 0; i < 3_000; i++) {
+      names.request("random" + i);
+    }
+    assertThat(wanted()).contains("db");
 
     pending.clear();
-    names.settle();
-    first.join();
-    assertThat(names.query("db")).isSameAs(Futures.DONE);
+    assertThat(names.request("db")).isFalse();
   }
 
   @Test
@@ -71,12 +70,12 @@ final class ImportedNamesTest {
 
   @Test
   void an_import_of_all_ends_when_it_is_no_longer_queried() {
-    names.query(Wan.ALL);
+    names.request(ALL);
     nowNanos += ImportedNames.ALL_NANOS;
-    names.query(Wan.ALL);
+    names.request(ALL);
     nowNanos += ImportedNames.ALL_NANOS;
     names.expire();
-    assertThat(wanted()).containsExactly(Wan.ALL);
+    assertThat(wanted()).containsExactly(ALL);
 
     nowNanos++;
     names.expire();
@@ -85,8 +84,8 @@ final class ImportedNamesTest {
 
   @Test
   void invalid_names_are_ignored() {
-    assertThat(names.query("")).isDone();
-    assertThat(names.query("x".repeat(256))).isDone();
+    assertThat(names.request("")).isFalse();
+    assertThat(names.request("x".repeat(256))).isFalse();
     assertThat(wanted()).isEmpty();
   }
 

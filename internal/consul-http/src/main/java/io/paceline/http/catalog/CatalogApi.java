@@ -1,10 +1,10 @@
 package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RawJson;
@@ -90,6 +90,7 @@ public final class CatalogApi {
   private CompletableFuture<List<String>> federated() {
     return agent
         .services()
+        .source()
         .forwardedLookups()
         .map(ForwardedLookups::datacenters)
         .orElse(CompletableFuture.completedFuture(List.of()))

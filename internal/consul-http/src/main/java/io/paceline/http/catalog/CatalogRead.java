@@ -1,7 +1,6 @@
 package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
@@ -9,6 +8,7 @@ import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.snapshot.ChangeToken;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.GoDuration;

@@ -1,6 +1,6 @@
 package io.paceline.http.catalog;
 
-import io.paceline.catalog.ForwardedLookups;
+import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
@@ -17,7 +17,7 @@ public record FederatedReads(LocalAgent agent, HttpHandler servers)
   @Override
   public HttpHandler apply(HttpHandler read) {
     return call -> {
-      Optional<ForwardedLookups> lookups = agent.services().forwardedLookups();
+      Optional<ForwardedLookups> lookups = agent.services().source().forwardedLookups();
       String datacenter = call.parameter("dc").orElse("");
       if (lookups.isEmpty() || Datacenters.isKnown(datacenter, agent)) {
         return read.handle(call);

@@ -1,9 +1,10 @@
 package io.paceline.http.catalog;
 
-import io.paceline.catalog.Failover;
-import io.paceline.catalog.RemoteCatalogs;
-import io.paceline.catalog.ServiceCatalog;
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.concurrent.Futures;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.local.Datacenters;
@@ -31,9 +32,7 @@ public final class ImportingReads {
   /** For a read that may show any service of the datacenter in {@code ?dc=}. */
   public HttpHandler ofAll(HttpHandler read) {
     return call ->
-        asksForLinked(call)
-            ? importing(RemoteCatalogs.ALL, call, read)
-            : local(ServiceCatalog.LISTS, call, read);
+        asksForLinked(call) ? importing(ALL, Scope.LINKED, call, read) : local(ALL, call, read);
   }
 
   /** For a read of the services in {@code ?service=}; without that parameter, of all. */
@@ -45,7 +44,7 @@ public final class ImportingReads {
       }
       CompletableFuture<?>[] loads =
           named.stream().map(this::loadLocal).toArray(CompletableFuture<?>[]::new);
-      return retaining(named, call, after(CompletableFuture.allOf(loads), call, read));
+      return retaining(named, Scope.LOCAL, call, after(CompletableFuture.allOf(loads), call, read));
     };
   }
 
@@ -58,7 +57,7 @@ public final class ImportingReads {
   public HttpHandler ofService(Predicate<HttpCall> failsOver, HttpHandler read) {
     return call ->
         (Datacenters.isOpen(call) ? failsOver.test(call) : asksForLinked(call))
-            ? importing(call.rest(), call, read)
+            ? importing(call.rest(), Scope.EVERYWHERE, call, read)
             : local(call.rest(), call, read);
   }
 
@@ -67,12 +66,12 @@ public final class ImportingReads {
   }
 
   private CompletionStage<HttpReply> local(String service, HttpCall call, HttpHandler read) {
-    return retaining(List.of(service), call, after(loadLocal(service), call, read));
+    return retaining(List.of(service), Scope.LOCAL, call, after(loadLocal(service), call, read));
   }
 
   /** A known service is loaded too, so that it does not expire while it is in use. */
   private CompletableFuture<Void> loadLocal(String service) {
-    CompletableFuture<Void> loaded = agent.services().loadLocal(service);
+    CompletableFuture<Void> loaded = agent.services().load(service, Scope.LOCAL);
     return loaded.isDone() || isUnknown(service) ? loaded : Futures.DONE;
   }
 
@@ -82,11 +81,12 @@ public final class ImportingReads {
 
   /** A query may be held for longer than the catalog keeps what is not in use. */
   private CompletionStage<HttpReply> retaining(
-      List<String> services, HttpCall call, CompletionStage<HttpReply> reply) {
+      List<String> services, Scope scope, HttpCall call, CompletionStage<HttpReply> reply) {
     if (!call.has("index")) {
       return reply;
     }
-    List<Subscription> retained = services.stream().map(agent.services()::retain).toList();
+    List<Subscription> retained =
+        services.stream().map(service -> agent.services().retain(service, scope)).toList();
     return reply.whenComplete((done, failure) -> retained.forEach(Subscription::close));
   }
 
@@ -97,8 +97,9 @@ public final class ImportingReads {
         : loaded.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
   }
 
-  private CompletionStage<HttpReply> importing(String service, HttpCall call, HttpHandler read) {
-    CompletableFuture<Void> imported = agent.services().load(service);
+  private CompletionStage<HttpReply> importing(
+      String service, Scope scope, HttpCall call, HttpHandler read) {
+    CompletableFuture<Void> imported = agent.services().load(service, scope);
     CompletionStage<HttpReply> reply =
         imported.isDone() || staysLocal(service, call)
             ? read.handle(call)
@@ -109,11 +110,10 @@ public final class ImportingReads {
     // The service may first be exported just before it is retained. It is then unknown until its
     // import arrives, which a held query must wait for like a new one.
     reply =
-        reply.exceptionallyCompose(unknown -> after(agent.services().load(service), call, read));
+        reply.exceptionallyCompose(
+            unknown -> after(agent.services().load(service, scope), call, read));
     // While a query is held, its import must not expire, and the first link may come up.
-    Subscription retained = agent.gossip().get().wan().retain(service);
-    return retaining(List.of(service), call, reply)
-        .whenComplete((done, failure) -> retained.close());
+    return retaining(List.of(service), scope, call, reply);
   }
 
   private boolean staysLocal(String service, HttpCall call) {

@@ -1,8 +1,12 @@
 package io.paceline.http.changes;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.http.access.Right;
@@ -31,11 +35,11 @@ public final class ChangesApi {
   private static final long HEARTBEAT_SECONDS = 10;
 
   private final ChangeFeed.Source source;
-  private final ServiceCatalog services;
+  private final CatalogFront services;
   private final Executor executor;
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
 
-  public ChangesApi(GossipNode node, ServiceCatalog services, Executor executor) {
+  public ChangesApi(GossipNode node, CatalogFront services, Executor executor) {
     History history = new History(this::onChange);
     this.source = new NodeSource(node, services, history);
     this.services = services;
@@ -66,7 +70,7 @@ public final class ChangesApi {
     String service = call.parameter("service").orElse("");
     Subscription retained =
         topics.contains(ChangeFeed.Topic.SERVICES)
-            ? services.retain(service.isEmpty() ? ServiceCatalog.LISTS : service)
+            ? services.retain(service.isEmpty() ? ALL : service, Scope.LOCAL)
             : () -> {};
     HttpStream stream =
         new HttpStream(

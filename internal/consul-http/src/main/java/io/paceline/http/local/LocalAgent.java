@@ -2,8 +2,8 @@ package io.paceline.http.local;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 public record LocalAgent(
     String name,
     String datacenter,
-    ServiceCatalog services,
+    CatalogFront services,
     ServiceRegistry registry,
     Optional<GossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,

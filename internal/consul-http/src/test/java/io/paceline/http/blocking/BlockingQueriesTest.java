@@ -9,12 +9,12 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.ConsulFixture;
 import io.paceline.http.TestAgent;
-import io.paceline.http.TestCatalog;
 import io.paceline.http.catalog.CatalogApi;
 import io.paceline.http.health.HealthApi;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockingQueriesTest {
   private static final String WEB = "/v1/health/service/web?passing";
 
-  private final TestCatalog catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog);
+  private final FakeSource catalog = ConsulFixture.catalog();
+  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());
   private final BlockingQueries queries =
-      new BlockingQueries(catalog, Runnable::run, reply -> reply);
+      new BlockingQueries(catalog.front(), Runnable::run, reply -> reply);
   private final Router router;
 
   BlockingQueriesTest() {
@@ -45,7 +45,7 @@ class BlockingQueriesTest {
     new CatalogApi(agent.local, queries).addTo(routes);
     new HealthApi(agent.local, queries).addTo(routes);
     router = routes.build();
-    catalog.watchAll(snapshot -> queries.onChange(), Runnable::run);
+    catalog.front().watchAll(snapshot -> queries.onChange(), Runnable::run);
   }
 
   @ParameterizedTest
@@ -67,11 +67,11 @@ class BlockingQueriesTest {
         "/v1/health/state/passing?"
       })
   void holds_a_query_until_its_own_response_changes(String uri) {
-    catalog.with(ServiceInstance.builder("db").node("n2").port(1).build());
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(1).build());
     long seen = index(get(uri));
-    catalog.with(ServiceInstance.builder("db").node("n2").port(2).build());
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(2).build());
     CompletableFuture<HttpReply> held = get(uri + "&index=" + seen);
-    catalog.with(ServiceInstance.builder("db").node("n2").port(3).build());
+    catalog.instance(ServiceInstance.builder("db").node("n2").port(3).build());
     assertThat(held).isNotDone();
 
     changeWeb();
@@ -100,7 +100,7 @@ class BlockingQueriesTest {
     changeWeb();
     assertThat(held).isNotDone();
 
-    catalog.with(NodeEntry.builder("n4", "10.0.0.4", "dc1").build());
+    catalog.node(NodeEntry.builder("n4", "10.0.0.4", "dc1").build());
     assertThat(held).isCompleted();
   }
 
@@ -181,7 +181,7 @@ class BlockingQueriesTest {
 
   private void changeWeb() {
     CheckReport check = CheckReport.builder("new", HealthStatus.PASSING).build();
-    catalog.with(
+    catalog.instance(
         ServiceInstance.builder("web")
             .port(0)
             .node("n1")

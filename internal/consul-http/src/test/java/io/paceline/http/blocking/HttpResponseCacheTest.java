@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.http.TestAgent;
-import io.paceline.http.TestCatalog;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HttpResponseCacheTest {
-  private final TestCatalog catalog = new TestCatalog();
-  private final HttpResponseCache cache = new HttpResponseCache(catalog);
+  private final FakeSource catalog = new FakeSource();
+  private final HttpResponseCache cache = new HttpResponseCache(catalog.front());
   private int reads;
 
   @Test
@@ -53,7 +53,7 @@ class HttpResponseCacheTest {
     cache.get(
         TestAgent.call("GET", "/a", ""),
         call -> {
-          catalog.with(NodeEntry.builder("n", "10.0.0.1", "dc1").build());
+          catalog.node(NodeEntry.builder("n", "10.0.0.1", "dc1").build());
           return HttpReply.empty();
         },
         now -> "");

@@ -9,8 +9,8 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.http.ConsulFixture;
 import io.paceline.http.TestAgent;
-import io.paceline.http.TestCatalog;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,8 +22,10 @@ import org.junit.jupiter.api.Test;
 class ChoiceApiTest {
   private static final int MANY = 2_000;
 
-  private final TestCatalog catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent(ConsulFixture.SELF, node -> catalog);
+  private final FakeSource catalog = ConsulFixture.catalog();
+
+  @AutoClose
+  private final TestAgent agent = new TestAgent(ConsulFixture.SELF, node -> catalog.front());
 
   @Test
   void critical_instances_are_excluded_and_weights_bias_the_order() {
@@ -52,7 +54,7 @@ class ChoiceApiTest {
     assertThat(chosen("db?zone=eu-1"))
         .containsExactlyInAnyOrder("near1", "near2", "near3", "near4");
     long soon = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
-    catalog.with(at("eu-1", "near1").drainingUntil(Instant.ofEpochMilli(soon)).build());
+    catalog.instance(at("eu-1", "near1").drainingUntil(Instant.ofEpochMilli(soon)).build());
     assertThat(chosen("db?zone=eu-1")).containsExactlyInAnyOrder("near2", "near3", "near4");
   }
 
@@ -74,8 +76,8 @@ class ChoiceApiTest {
 
   private void place(String zone, String... nodes) {
     for (String node : nodes) {
-      catalog.with(NodeEntry.builder(node, "10.0.1.1", "dc1").build());
-      catalog.with(at(zone, node).build());
+      catalog.node(NodeEntry.builder(node, "10.0.1.1", "dc1").build());
+      catalog.instance(at(zone, node).build());
     }
   }
 

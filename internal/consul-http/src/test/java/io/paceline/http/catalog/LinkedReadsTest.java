@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.http.TestAgent;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
@@ -104,7 +105,7 @@ class LinkedReadsTest {
     CompletableFuture<HttpReply> held = agent.send("GET", path + "&index=" + index, "");
 
     CompletableFuture<Void> imported = world.linkSlowly("dc2");
-    world.freshness("dc2", Freshness.unknown("waiting for the import"));
+    world.freshness("dc2", Cause.UNAVAILABLE.unknown("waiting for the import"));
     await().until(() -> held.isDone() || imported.getNumberOfDependents() > 0);
     world.put("dc2", web(PASSING)).freshness("dc2", Freshness.CURRENT);
     imported.complete(null);

@@ -6,10 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.http.TestAgent;
-import io.paceline.http.TestCatalog;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.fakes.FakeSource;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,15 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of a catalog that is not current. */
 class UnknownReadsTest {
-  private static final Freshness UNKNOWN = Freshness.unknown("no seed has answered");
+  private static final Freshness UNKNOWN = Cause.UNAVAILABLE.unknown("no seed has answered");
   private static final Freshness STALE =
-      Freshness.stale(System.nanoTime() - Duration.ofHours(1).toNanos(), "Consul is unreachable");
+      Cause.UNAVAILABLE.stale(
+          System.nanoTime() - Duration.ofHours(1).toNanos(), "Consul is unreachable");
 
-  private final TestCatalog catalog =
-      new TestCatalog()
-          .with(NodeEntry.builder("n1", "10.0.0.1", "dc1").build())
-          .with(ServiceInstance.builder("web").node("n1").port(80).build());
-  private final TestAgent agent = new TestAgent("self", node -> catalog);
+  private final FakeSource catalog =
+      new FakeSource()
+          .node(NodeEntry.builder("n1", "10.0.0.1", "dc1").build())
+          .instance(ServiceInstance.builder("web").node("n1").port(80).build());
+  private final TestAgent agent = new TestAgent("self", node -> catalog.front());
 
   @AfterEach
   void close() {
@@ -70,9 +72,9 @@ class UnknownReadsTest {
       })
   void only_a_current_catalog_denies_something(String path) {
     for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
-      catalog.with(Freshness.CURRENT);
+      catalog.freshness(Freshness.CURRENT);
       assertThat(get(path).status()).isEqualTo(200);
-      catalog.with(freshness);
+      catalog.freshness(freshness);
       assertFails(get(path), freshness);
     }
   }
@@ -89,9 +91,9 @@ class UnknownReadsTest {
       })
   void list_is_served_while_it_is_stale_but_not_while_it_is_incomplete(String path) {
     HttpReply current = get(path);
-    catalog.with(UNKNOWN);
+    catalog.freshness(UNKNOWN);
     assertFails(get(path), UNKNOWN);
-    catalog.with(STALE);
+    catalog.freshness(STALE);
     assertThat(get(path).body()).isEqualTo(current.body());
   }
 
@@ -102,7 +104,7 @@ class UnknownReadsTest {
         .containsEntry("X-Consul-Lastcontact", "0")
         .doesNotContainKey("X-Paceline-Stale");
     for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
-      catalog.with(freshness);
+      catalog.freshness(freshness);
       get("health/service/web"); // must not be cached with its age
       long age = freshness.age().toMillis();
       HttpReply reply = get("health/service/web");
@@ -119,7 +121,7 @@ class UnknownReadsTest {
   @Test
   void client_can_refuse_stale_data() {
     assertThat(get("health/service/web?consistent").status()).isEqualTo(200);
-    catalog.with(STALE);
+    catalog.freshness(STALE);
     assertThat(get("health/service/web?max_stale=2h").status()).isEqualTo(200);
     assertThat(get("health/service/web?max_stale=soon").status()).isEqualTo(400);
     assertFails(get("health/service/web?max_stale=1m"), STALE);
@@ -133,23 +135,25 @@ class UnknownReadsTest {
     CompletableFuture<HttpReply> absent = hold("health/service/db?stale");
     CompletableFuture<HttpReply> nodes = hold("catalog/nodes?stale");
 
-    catalog.with(STALE);
+    catalog.freshness(STALE);
     assertFails(consistent.join(), STALE);
     assertFails(absent.join(), STALE);
-    catalog.with(UNKNOWN);
+    catalog.freshness(UNKNOWN);
     assertFails(nodes.join(), UNKNOWN);
-    catalog.with(ServiceInstance.builder("web").node("n1").port(81).build());
+    catalog.instance(ServiceInstance.builder("web").node("n1").port(81).build());
     assertThat(known.join().body().utf8()).contains("\"Port\":81");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"health/service/db", "health/service/db?passing", "catalog/services"})
   void read_waits_for_a_catalog_that_is_about_to_arrive(String path) {
-    catalog.with(UNKNOWN).loaded = new CompletableFuture<>();
+    catalog.freshness(UNKNOWN).pending(true);
     CompletableFuture<HttpReply> first = agent.send("GET", "/v1/" + path, "");
 
-    catalog.with(ServiceInstance.builder("db").port(0).node("n1").build()).with(Freshness.CURRENT);
-    catalog.loaded.complete(null);
+    catalog
+        .instance(ServiceInstance.builder("db").port(0).node("n1").build())
+        .freshness(Freshness.CURRENT);
+    catalog.pending(false);
     assertThat(first.join().body().utf8()).contains("\"db\"");
   }
 
@@ -159,7 +163,7 @@ class UnknownReadsTest {
     get("catalog/service/web");
     var view = new WeakReference<>(catalog.snapshot().service("web"));
 
-    catalog.with(ServiceInstance.builder("web").node("n1").port(81).build());
+    catalog.instance(ServiceInstance.builder("web").node("n1").port(81).build());
     await()
         .until(
             () -> {

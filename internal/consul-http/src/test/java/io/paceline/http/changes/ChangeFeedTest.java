@@ -8,6 +8,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -140,7 +141,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
 
   @Test
   void changes_of_a_catalog_that_is_not_current_lie_between_two_freshness_events() {
-    services.freshness(Freshness.unknown("starting"));
+    services.freshness(Cause.UNAVAILABLE.unknown("starting"));
     put("web", "w1", 80);
     ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
     feed.offerChanges();

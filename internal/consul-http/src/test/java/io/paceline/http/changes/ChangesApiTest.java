@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.http.ConsulFixture;
 import io.paceline.http.TestAgent;
-import io.paceline.http.TestCatalog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpStream;
 import io.paceline.http.routing.Router;
 import io.paceline.http.routing.StreamedChunks;
+import io.paceline.testing.fakes.FakeSource;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Notifications run on the test's thread, so nothing here can come from a timer. */
 class ChangesApiTest {
-  private final TestCatalog catalog = ConsulFixture.catalog();
-  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog);
+  private final FakeSource catalog = ConsulFixture.catalog();
+  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog.front());
 
   @Test
   void writes_a_change_when_the_catalog_notifies() {
@@ -41,7 +41,7 @@ class ChangesApiTest {
   }
 
   private void register(int number) {
-    catalog.with(ServiceInstance.builder("db").port(0).id("db-" + number).node("n1").build());
+    catalog.instance(ServiceInstance.builder("db").port(0).id("db-" + number).node("n1").build());
   }
 
   private HttpStream follow() {

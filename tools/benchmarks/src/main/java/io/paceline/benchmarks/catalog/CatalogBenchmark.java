@@ -7,10 +7,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.Strategy;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
@@ -51,7 +52,8 @@ public class CatalogBenchmark {
   private final ServiceInstance instance = Replica.instance(1, 1, 80);
   private final Bytes encoded = RecordCodec.encode(instance);
 
-  private final CatalogWatches catalog = new CatalogWatches();
+  private final MemorySource source = new MemorySource();
+  private final CatalogFront catalog = CatalogFront.open(source);
   private ServiceChooser roundRobin = chooser(Strategy.roundRobin());
   private ServiceChooser leastLoaded = chooser(Strategy.leastLoaded());
   private ServiceChooser rendezvous = chooser(Strategy.rendezvousHash());
@@ -76,7 +78,7 @@ public class CatalogBenchmark {
       replica.receive(from, from.sent);
       from.sent.clear();
     }
-    catalog.publish(replica.catalog.snapshot());
+    source.publish(replica.catalog.snapshot());
     int shown = catalog.snapshot().services().stream().mapToInt(v -> v.entries().size()).sum();
     if (shown != OWNERS * INSTANCES_PER_OWNER) {
       throw new IllegalStateException("the replica shows " + shown + " instances");

@@ -1,8 +1,12 @@
 package io.paceline.benchmarks.consul;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
+
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +75,7 @@ public final class CatalogReaders {
 
   private void watch(ServiceCatalog catalog, List<String> services, boolean everything) {
     if (everything) {
-      catalog.retain(ServiceCatalog.LISTS);
+      CatalogFront.of(catalog).retain(ALL, Scope.LOCAL);
     }
     for (String service : services) {
       CountDownLatch first = new CountDownLatch(1);

@@ -1,8 +1,8 @@
 package io.paceline.benchmarks.consul;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -20,7 +20,7 @@ public final class Watches {
   private static final int SERVICES = 50;
 
   private final ConsulServers servers;
-  private final ConsulCatalog catalog;
+  private final ServiceCatalog catalog;
 
   // guarded by this
   private long since = System.nanoTime();
@@ -30,7 +30,7 @@ public final class Watches {
 
   private Watches(String... servers) {
     this.servers = ConsulServers.of(ConsulConfig.of(servers));
-    this.catalog = ConsulCatalog.start(this.servers, ConsulCatalogConfig.DEFAULT);
+    this.catalog = this.servers.startCatalog(ConsulCatalogConfig.DEFAULT);
   }
 
   public static void main(String[] servers) throws Exception {

@@ -57,7 +57,7 @@ public final class Owners {
     int number = service * nodes.size() + node;
     return nodes
         .get(node)
-        .catalog()
+        .registry()
         .register(
             ServiceInstance.builder("svc" + service).address(address(number)).port(port).build());
   }

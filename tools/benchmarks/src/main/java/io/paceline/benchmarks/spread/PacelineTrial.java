@@ -40,7 +40,7 @@ public final class PacelineTrial implements SystemUnderTest {
   private static void beVictim(String name, String seed) throws Exception {
     GossipNode node =
         GossipNode.start(GossipConfig.lan(name).bind("127.0.0.1", 0).seeds(seed).build());
-    node.catalog().register(instance(name)).join();
+    node.registry().register(instance(name)).join();
     Thread.currentThread().join();
   }
 
@@ -84,7 +84,7 @@ public final class PacelineTrial implements SystemUnderTest {
     String id = "w" + number;
     wanted = new Wanted(member -> shows(member, id), seen);
     seen.begin();
-    nodes.get(origin).catalog().register(instance(id));
+    nodes.get(origin).registry().register(instance(id));
   }
 
   @Override

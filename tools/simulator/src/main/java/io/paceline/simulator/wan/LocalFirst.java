@@ -1,8 +1,8 @@
 package io.paceline.simulator.wan;
 
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.Failover;
 import java.util.Comparator;
 import java.util.List;
 

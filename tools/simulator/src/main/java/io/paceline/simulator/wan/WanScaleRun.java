@@ -1,10 +1,10 @@
 package io.paceline.simulator.wan;
 
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
@@ -77,7 +77,8 @@ public final class WanScaleRun {
   public static boolean run(
       long seed, int datacenters, int nodes, Duration duration, PrintStream out) {
     out.println(
-        "| datacenters | WAN heap of a member, kB | WAN traffic of a member, B/s | from the full pool, B/s | from a stand-in, B/s |");
+        "| datacenters | WAN heap of a member, kB | WAN traffic of a member, B/s | from the full"
+            + " pool, B/s | from a stand-in, B/s |");
     out.println("|---|---|---|---|---|");
     Result few = new WanScaleRun(seed, DATACENTERS_MIN, nodes).measure(duration);
     out.println(few.row());
@@ -97,7 +98,7 @@ public final class WanScaleRun {
     this.nodes = nodes;
     this.simulation = ConvergedStart.cluster(seed, SimulationOptions.lan(), nodes);
     this.federation = new Federation(simulation);
-    List<String> all = List.of(RemoteCatalogs.ALL);
+    List<String> all = List.of(CatalogSource.ALL);
     WanConfig gateway = WanConfig.builder().candidate(true).exports(all).imports(all).build();
     WanConfig plain = WanConfig.builder().imports(List.of("web-dc2")).build();
     for (VirtualNode node : simulation.nodes()) {

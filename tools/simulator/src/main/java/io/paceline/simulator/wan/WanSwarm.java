@@ -1,7 +1,7 @@
 package io.paceline.simulator.wan;
 
-import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.simulator.InvariantViolation;
@@ -243,7 +243,7 @@ public final class WanSwarm implements SeedRun {
       for (WanMember member : pool) {
         WanConfig.Builder config =
             WanConfig.builder()
-                .imports(random.nextBoolean() ? SERVICES : List.of(RemoteCatalogs.ALL));
+                .imports(random.nextBoolean() ? SERVICES : List.of(CatalogSource.ALL));
         if (candidates.contains(member)) {
           config
               .candidate(true)

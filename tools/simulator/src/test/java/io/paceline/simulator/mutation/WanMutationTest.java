@@ -35,7 +35,7 @@ final class WanMutationTest {
         "instead of the local",
         new Mutation(
             "local instances are ignored",
-            "io.paceline.catalog.Failover",
+            "io.paceline.catalog.snapshot.Failover",
             "target",
             Mutation.listIsEmpty(0)));
     find(

@@ -7,6 +7,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.wan.WanConfig;
@@ -383,8 +384,8 @@ final class LinkedPoolsTest {
     changeSource(
         members(WEST, true),
         (copy, now) -> {
-          copy.freshness("web", Freshness.unknown("imports"));
-          copy.freshness("private", Freshness.unknown("imports"));
+          copy.freshness("web", Cause.UNAVAILABLE.unknown("imports"));
+          copy.freshness("private", Cause.UNAVAILABLE.unknown("imports"));
         });
     assertThat(imported()).containsExactly("a");
     assertThat(view(WEST).catalog().service("web").freshness().isCurrent()).isFalse();
@@ -398,7 +399,7 @@ final class LinkedPoolsTest {
         members(WEST, true),
         (copy, now) -> {
           copy.replace("web", List.of());
-          copy.freshness("web", Freshness.partial(now, "returned"));
+          copy.freshness("web", Cause.UNAVAILABLE.partial(now, "returned"));
         });
     assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
   }
@@ -407,7 +408,8 @@ final class LinkedPoolsTest {
   void a_service_that_alone_has_lost_its_source_is_stale_and_then_expires() {
     link();
     changeSource(
-        members(WEST, true), (copy, now) -> copy.freshness("web", Freshness.stale(now, "cut")));
+        members(WEST, true),
+        (copy, now) -> copy.freshness("web", Cause.UNAVAILABLE.stale(now, "cut")));
     run(5);
     assertThat(view(WEST).catalog().service("web").entries())
         .singleElement()
@@ -423,7 +425,8 @@ final class LinkedPoolsTest {
     link();
     requireImported("a");
     changeSource(
-        members(WEST, true), (copy, now) -> copy.freshness(Freshness.partial(now, "limit")));
+        members(WEST, true),
+        (copy, now) -> copy.freshness(Cause.UNAVAILABLE.partial(now, "limit")));
     run(16 * 60);
 
     assertThat(view(WEST).catalog().service("web").entries())
@@ -895,7 +898,9 @@ final class LinkedPoolsTest {
         gateways,
         (copy, now) ->
             copy.freshness(
-                age.isZero() ? Freshness.CURRENT : Freshness.stale(now - age.toNanos(), "cut")));
+                age.isZero()
+                    ? Freshness.CURRENT
+                    : Cause.UNAVAILABLE.stale(now - age.toNanos(), "cut")));
   }
 
   /** Gives gateways a changed copy of their catalog. */

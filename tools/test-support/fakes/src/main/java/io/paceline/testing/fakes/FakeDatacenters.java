@@ -5,18 +5,18 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.RemoteCatalogs;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /**
  * A local catalog (dc1) and linked datacenters that a test fills. A datacenter's instance of a
@@ -57,14 +57,19 @@ public final class FakeDatacenters implements RemoteCatalogs {
   private final Map<String, SnapshotBuilder> builders = new TreeMap<>();
 
   private final Set<String> excluded = new HashSet<>();
-  private final List<Runnable> listeners = new ArrayList<>();
-  private final CatalogWatches local = new CatalogWatches();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final MemorySource local = new MemorySource();
   private volatile List<RemoteDatacenter> remotes = List.of();
   private volatile Freshness freshness = Freshness.CURRENT;
   private volatile CompletableFuture<Void> imports = CompletableFuture.completedFuture(null);
 
   /** The production catalog over these sources. */
-  public final ServiceCatalog catalog = LinkedCatalog.of(local, this);
+  public final CatalogFront catalog = over(local);
+
+  /** Returns a catalog with these linked datacenters, and the given source for the local one. */
+  public CatalogFront over(CatalogSource source) {
+    return CatalogFront.open(source, this, UnaryOperator.identity(), FakeSource.MAX_WAIT);
+  }
 
   /** An instance of {@code web}. */
   public static ServiceInstance.Builder web(HealthStatus health) {
@@ -93,7 +98,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
       view.entries().forEach(entry -> builder.put(entry.asStale()));
     }
     builder.freshness(
-        Freshness.stale(System.nanoTime(), "datacenter " + datacenter + " is unreachable"));
+        Cause.UNAVAILABLE.stale(System.nanoTime(), "datacenter " + datacenter + " is unreachable"));
     return publish();
   }
 
@@ -123,6 +128,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
   /** Links a datacenter; imports are pending until the test completes the result. */
   public CompletableFuture<Void> linkSlowly(String datacenter) {
     imports = new CompletableFuture<>();
+    var unused = imports.thenRun(() -> listeners.forEach(Runnable::run));
     builder(datacenter);
     publish();
     return imports;
@@ -162,11 +168,11 @@ public final class FakeDatacenters implements RemoteCatalogs {
   }
 
   @Override
-  public CompletableFuture<Void> importService(String service) {
+  public boolean request(String service) {
     if (!remotes.isEmpty() || !freshness.isCurrent()) {
       imported.add(service);
     }
-    return imports;
+    return !imports.isDone();
   }
 
   @Override
@@ -176,10 +182,8 @@ public final class FakeDatacenters implements RemoteCatalogs {
   }
 
   @Override
-  public Subscription watch(Runnable listener, Executor executor) {
-    Runnable call = () -> executor.execute(listener);
-    listeners.add(call);
-    call.run();
-    return () -> listeners.remove(call);
+  public Subscription subscribe(Runnable onChange) {
+    listeners.add(onChange);
+    return () -> listeners.remove(onChange);
   }
 }

@@ -15,6 +15,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.NoInstanceException.Reason;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.Cause;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import javax.net.ServerSocketFactory;
@@ -45,7 +45,7 @@ public abstract class HttpCallerContract {
   protected static final String ORDERS = "http://orders/";
 
   /** The catalog for the adapter. */
-  protected final RecordingCatalog catalog = new RecordingCatalog();
+  protected final FakeSource catalog = new FakeSource();
 
   private final List<ScriptedHttpServer> servers = new ArrayList<>();
   private volatile boolean isBalanced;
@@ -62,7 +62,7 @@ public abstract class HttpCallerContract {
   /** Picks the first eligible node by name, so that a test knows where a call goes. */
   protected final ServiceChooser chooser(String service) {
     ServiceChooser.Builder builder =
-        ServiceChooser.builder(catalog, service).clock(InstantSource.fixed(Instant.now()));
+        ServiceChooser.builder(catalog.front(), service).clock(InstantSource.fixed(Instant.now()));
     if (!isBalanced) {
       builder
           .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
@@ -188,7 +188,7 @@ public abstract class HttpCallerContract {
   @Test
   final void a_call_fails_with_an_io_exception_once_the_catalog_is_closed() throws Exception {
     instance("a");
-    catalog.close();
+    catalog.front().close();
     Future<String> call = post(ORDERS, "order", PATIENCE);
     assertThatThrownBy(call::get)
         .cause()
@@ -284,7 +284,7 @@ public abstract class HttpCallerContract {
   @Test
   final void a_call_without_an_instance_says_why() {
     assertFailsBecause(Reason.ABSENT, "no service orders");
-    catalog.freshness(Freshness.unknown("not joined"));
+    catalog.freshness(Cause.UNAVAILABLE.unknown("not joined"));
     assertFailsBecause(Reason.UNKNOWN, "not joined");
     catalog.freshness(Freshness.CURRENT);
     catalog.put("a", orders().port(1).drainingUntil(Instant.EPOCH).build());
@@ -293,12 +293,11 @@ public abstract class HttpCallerContract {
 
   @Test
   final void the_first_call_waits_for_the_catalog() throws Exception {
-    CompletableFuture<Void> loading = new CompletableFuture<>();
-    catalog.loading(loading);
+    catalog.pending(true);
     Future<String> call = post(ORDERS, "order", PATIENCE);
-    until(() -> loading.getNumberOfDependents() > 0);
+    until(catalog::wasRequested);
     instance("a");
-    loading.complete(null);
+    catalog.pending(false);
     assertThat(call.get()).isEqualTo("a");
   }
 

@@ -14,13 +14,15 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.SourceListener;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,7 +79,7 @@ class LinkedCatalogTest {
 
   @Test
   void a_service_is_unknown_until_the_linked_datacenters_are_known() {
-    world.put("dc1", web(PASSING)).freshness(Freshness.unknown("starting"));
+    world.put("dc1", web(PASSING)).freshness(Cause.UNAVAILABLE.unknown("starting"));
     assertThat(catalog.lookup("db").isUnknown()).isTrue();
     assertThat(catalog.lookup("web").freshness()).isEqualTo(Freshness.CURRENT);
 
@@ -125,22 +127,24 @@ class LinkedCatalogTest {
 
   @Test
   void watch_never_starts_with_an_older_state_than_a_lookup_has_returned() {
-    CatalogWatches local = new CatalogWatches();
+    MemorySource local = new MemorySource();
     SnapshotBuilder joining = new SnapshotBuilder();
-    joining.freshness(Freshness.unknown("joining"));
+    joining.freshness(Cause.UNAVAILABLE.unknown("joining"));
     local.publish(joining.snapshot());
-    ServiceCatalog linked = LinkedCatalog.of(local, world);
+    AtomicReference<Runnable> beforeTheCatalog = new AtomicReference<>(() -> {});
+    local.subscribe(SourceListener.of(() -> beforeTheCatalog.get().run()));
+    ServiceCatalog linked = world.over(local);
     List<ServiceView> lookedUp = new ArrayList<>();
     List<CatalogEvent> first = new ArrayList<>();
-    // This listener runs when the source has the change, and has not yet passed it on.
-    local.watch(
-        "web",
-        change -> {
+    Runnable lookUpAndWatch =
+        () -> {
           lookedUp.add(linked.lookup("web"));
           linked.watch("web", first::add, Runnable::run).close();
-        },
-        Runnable::run);
+        };
+    lookUpAndWatch.run();
 
+    // It runs again when the source has the change, and has not yet passed it on.
+    beforeTheCatalog.set(lookUpAndWatch);
     local.publish(new SnapshotBuilder().snapshot());
 
     assertThat(lookedUp).extracting(ServiceView::isUnknown).containsExactly(true, false);

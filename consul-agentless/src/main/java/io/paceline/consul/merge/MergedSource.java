@@ -1,23 +1,26 @@
-package io.paceline.consul;
+package io.paceline.consul.merge;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toCollection;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
-import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceCatalog.ServiceListener;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogRelay;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ExpectedAnswer;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
@@ -26,14 +29,8 @@ import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.SharedServices;
-import io.paceline.consul.merge.AwaitedCopies;
-import io.paceline.consul.merge.CorrectedLookups;
-import io.paceline.consul.merge.FormerAddresses;
-import io.paceline.consul.merge.InstanceIdentity;
-import io.paceline.consul.merge.MemberCopies;
-import io.paceline.consul.merge.PendingWrites;
-import io.paceline.consul.merge.Tasks;
 import io.paceline.consul.read.ConsulNames;
+import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.NameList;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.validation.Names;
@@ -49,11 +46,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A shared service ({@link SharedServices}) has the instances of both. For an instance in
  *       both, gossip wins.
  *   <li>Any other service that Consul has had since the start comes from Consul only. Consul's ACLs
- *       protect it, and gossip has none. A {@link RegistrySync} keeps the local member's instances
+ *       protect it, and gossip has none. A {@code RegistrySync} keeps the local member's instances
  *       current.
  *   <li>A service unknown to Consul comes from gossip.
  * </ol>
@@ -81,25 +75,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A service is as fresh as the sources that could have it: one of Consul's depends on gossip
  * only where the two disagree, and every other depends on both. Consul's catalog follows only what
- * is asked for; see {@link ConsulCatalog}. Thread-safe; no method blocks. A dedicated thread
- * merges.
+ * is asked for; see {@link ConsulSource}. Thread-safe; no method blocks. A dedicated thread merges.
  */
-public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
+public final class MergedSource implements CatalogSource {
   private static final Freshness OWNER_UNKNOWN =
-      Freshness.unknown("the names of Consul's services are not known");
+      Cause.NOT_LOADED.unknown("the names of Consul's services are not known");
   private static final Freshness NOT_WRITTEN =
-      Freshness.unknown("a member has an instance that has not reached Consul");
-  private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
+      Cause.NOT_WRITTEN.unknown("a member has an instance that has not reached Consul");
 
   private final Cluster peers;
   private final boolean showsGossip;
-  private final ServiceCatalog gossip;
-  private final ConsulCatalog consul;
+  private final CatalogSource memberServices;
+  private final CatalogSource gossip; // the same, or empty if they are not shown
+  private final ConsulSource consul;
   private final SharedServices shared;
   private final String cluster;
   private final Predicate<String> inPool;
 
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource published = new MemorySource();
   private final ExecutorService merging =
       Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-merge"));
   private final List<Subscription> sources = new ArrayList<>();
@@ -108,10 +101,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   private final ConsulNames names;
   private final NameList nameList;
-  private final AwaitedCopies awaited = new AwaitedCopies(LOAD_WAIT);
+  private final AwaitedCopies awaited = new AwaitedCopies();
 
-  /** Completes when the first list of names is merged, or a second after the start. */
-  private final CompletableFuture<Void> namesLoaded;
+  /** Settled when the first list of names is merged. */
+  private final ExpectedAnswer firstNames = new ExpectedAnswer();
 
   /** The sum of the versions of both catalogs in the published snapshot. */
   private volatile long mergedVersions = -1;
@@ -129,27 +122,23 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final PendingWrites pending = new PendingWrites();
   private Set<String> listed = Set.of();
 
-  private MergedCatalog(
+  private MergedSource(
       Cluster peers,
       boolean showsGossip,
-      ConsulCatalog consul,
+      ServiceCatalog consul,
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
     this.peers = peers;
     this.showsGossip = showsGossip;
-    this.gossip = showsGossip ? peers.catalog() : new CatalogWatches(); // empty and current
-    this.consul = consul;
+    this.memberServices = CatalogFront.of(peers.catalog()).source();
+    this.gossip = showsGossip ? memberServices : new MemorySource();
+    this.consul = ConsulSource.of(consul);
     this.shared = shared;
     this.cluster = cluster;
     this.inPool = name -> peers.member(name).map(InstanceIdentity::isOfPool).orElse(false);
     this.names = new ConsulNames(store);
-    this.nameList = new NameList(consul.servers(), names, update::wake);
-    this.namesLoaded =
-        !showsGossip
-            ? Futures.DONE
-            : SharedThreads.completeAfter(LOAD_WAIT, nameList.firstResponse(), null)
-                .thenCompose(read -> afterMerge(this::merge));
+    this.nameList = new NameList(this.consul.servers(), names, update::wake);
   }
 
   /**
@@ -159,39 +148,44 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
    * @param cluster as in {@link RegistrationConfig}; identifies this cluster's records in Consul
    * @param store keeps the names of Consul's services, for a start while Consul is unreachable
    */
-  public static MergedCatalog start(
+  public static MergedSource start(
       Cluster peers,
-      ConsulCatalog consul,
+      ServiceCatalog consul,
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
-    MergedCatalog merged = new MergedCatalog(peers, true, consul, shared, cluster, store).listen();
+    MergedSource merged = new MergedSource(peers, true, consul, shared, cluster, store).listen();
     merged.nameList.start();
     return merged;
   }
 
   /** Shows only Consul's services, without the instances of dead members. See {@link #start}. */
-  public static MergedCatalog startWithoutGossipServices(
-      Cluster peers, ConsulCatalog consul, String cluster) {
-    return new MergedCatalog(
+  public static MergedSource startWithoutGossipServices(
+      Cluster peers, ServiceCatalog consul, String cluster) {
+    return new MergedSource(
             peers, false, consul, SharedServices.NONE, cluster, ServiceNameStore.NONE)
         .listen();
   }
 
-  private MergedCatalog listen() {
-    afterMerge(this::merge).join(); // the initial, empty snapshot would be current
+  private MergedSource listen() {
     sources.add(peers.listen(member -> update.wake(), merging));
-    CatalogRelay relay =
-        new CatalogRelay(
-            update::wake, () -> update.flush().thenCompose(done -> watches.delivered()));
-    sources.add(peers.catalog().watchAll(relay, merging));
-    sources.add(consul.watchLoaded(snapshot -> update.wake(), merging));
+    sources.add(
+        memberServices.subscribe(
+            new SourceListener(
+                update::wake, () -> update.flush().thenCompose(done -> published.delivered()))));
+    sources.add(consul.subscribe(SourceListener.of(update::wake)));
+    afterMerge(this::merge).join(); // the initial, empty snapshot would be current
     return this;
   }
 
   @Override
   public CatalogSnapshot snapshot() {
-    return watches.snapshot();
+    return published.snapshot();
+  }
+
+  @Override
+  public Subscription subscribe(SourceListener listener) {
+    return published.subscribe(listener);
   }
 
   @Override
@@ -199,22 +193,16 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return consul.caughtUp().thenCompose(overlaid -> merged());
   }
 
+  /** The conditions are read in the order in which an answer passes them, so none is missed. */
   @Override
-  public CompletableFuture<Void> ready() {
-    return watches.ready();
-  }
-
-  @Override
-  public CompletableFuture<Void> load(String service) {
-    CompletableFuture<Void> theirs = consul.load(service);
-    if (!snapshot().service(service).freshness().isUnknown()) {
-      return Futures.DONE;
-    }
-    CompletableFuture<Void> loaded =
-        CompletableFuture.allOf(theirs, gossip.loadLocal(service), namesLoaded)
-            .thenCompose(sourcesLoaded -> merged())
-            .thenCompose(published -> awaited.arrival(service));
-    return SharedThreads.completeAfter(LOAD_WAIT, loaded, null);
+  public boolean request(String service) {
+    boolean pendingInConsul = consul.request(service);
+    return snapshot().service(service).freshness().isUnknown()
+        && (pendingInConsul
+            || gossip.request(service)
+            || firstNames.isPending()
+            || mergedVersions < sourceVersions()
+            || awaited.isPending(service));
   }
 
   @Override
@@ -229,11 +217,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   public void requestProbe(ServiceEntry entry) {
     String member =
         InstanceIdentity.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
-    ServiceCatalog members = peers.catalog();
-    members
+    memberServices
         .snapshot()
         .node(member)
-        .ifPresent(node -> members.requestProbe(ServiceEntry.of(entry.instance(), node)));
+        .ifPresent(node -> memberServices.requestProbe(ServiceEntry.of(entry.instance(), node)));
   }
 
   @Override
@@ -241,24 +228,13 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return consul.retain(service);
   }
 
-  @Override
-  public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    return watches.watch(service, listener, executor).and(retain(service));
-  }
-
-  @Override
-  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watchLoaded(listener, executor).and(retain(LISTS));
-  }
-
-  @Override
-  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watches.watchAll(listener, executor);
+  private long sourceVersions() {
+    return gossip.snapshot().version() + consul.snapshot().version();
   }
 
   /** Completes when the snapshot has what both catalogs show now. */
   private CompletableFuture<Void> merged() {
-    long wanted = gossip.snapshot().version() + consul.snapshot().version();
+    long wanted = sourceVersions();
     return mergedVersions >= wanted ? Futures.DONE : afterMerge(() -> mergeUpTo(wanted));
   }
 
@@ -279,9 +255,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
    * its view. Changes during a merge trigger one more merge.
    */
   private void merge() {
+    boolean hasNames = !showsGossip || nameList.hasResponse();
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
-    CatalogSnapshot originals = showsGossip ? ours : peers.catalog().snapshot();
+    CatalogSnapshot originals = showsGossip ? ours : memberServices.snapshot();
     List<ClusterMember> members = peers.members();
     moves.update(originals.nodes(), members);
     MemberCopies copies = new MemberCopies(originals, members, cluster, moves);
@@ -299,27 +276,25 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
         name -> mergeService(name, ours.service(name), theirs.service(name), copies, nowNanos));
     pending.untilNextOverdue(nowNanos).ifPresent(this::mergeAgainAfter);
     mergeNodes(ours, theirs);
-    boolean namesRead = !showsGossip || names.isComplete() || nameList.hasResponse();
+    boolean namesRead = hasNames || names.isComplete();
     Freshness sources =
         ours.sourceFreshness()
             .and(theirs.sourceFreshness())
             .and(namesRead ? Freshness.CURRENT : OWNER_UNKNOWN);
     CatalogSnapshot merged = builder.snapshot();
-    watches.publish(
-        new Snapshot(
-            snapshot().version() + 1,
-            merged,
-            ours,
-            theirs,
-            sources,
-            this::admitsOthers,
-            peers.localName()));
+    published.publish(
+        new Snapshot(snapshot().version() + 1, merged, ours, theirs, sources, peers.localName()));
     awaited.update(
         now.stream()
-            .filter(service -> merged.service(service).freshness().equals(NOT_WRITTEN))
+            .filter(service -> merged.service(service).freshness().isUnknown())
+            .filter(service -> Cause.NOT_WRITTEN.explains(merged.service(service).freshness()))
             .filter(service -> theirs.service(service).freshness().isCurrent())
             .collect(toCollection(() -> new TreeSet<>(Names.ORDER))));
     mergedVersions = ours.version() + theirs.version();
+    if (hasNames) {
+      firstNames.settle();
+    }
+    published.notifyListeners(); // fewer answers may be pending now
   }
 
   /**
@@ -397,7 +372,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       nameList.add(service); // sooner than the next list
     }
     Freshness ofBoth = ours.freshness().and(theirs.freshness());
-    Failover.Permission others = admitsOthers(service);
+    Failover.Permission others = failover(service);
     if (shared.contains(service)) {
       List<ServiceEntry> both = new ArrayList<>(ours.entries());
       both.addAll(added(theirs, ours, copies));
@@ -419,7 +394,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
    * Whether a service may have instances that Consul's ACLs have not admitted: those of gossip,
    * which include imports from multicast DNS, and those of other datacenters. From any thread.
    */
-  private Failover.Permission admitsOthers(String service) {
+  @Override
+  public Failover.Permission failover(String service) {
     if (shared.contains(service)) {
       return Failover.Permission.ALLOWED;
     }
@@ -467,7 +443,6 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     update.close();
     timer.cancel(false);
     merging.shutdown();
-    watches.close();
   }
 
   /** The merged services and nodes. What neither source has is as fresh as both are. */
@@ -477,14 +452,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       CatalogSnapshot ours,
       CatalogSnapshot theirs,
       Freshness sourceFreshness,
-      Function<String, Failover.Permission> admitsOthers,
       String self)
       implements CatalogSnapshot {
-    @Override
-    public Failover.Permission failover(String service) {
-      return admitsOthers.apply(service);
-    }
-
     @Override
     public Freshness freshness() {
       return ours.freshness().and(theirs.freshness());

@@ -1,4 +1,4 @@
-package io.paceline.catalog.watch;
+package io.paceline.catalog.front;
 
 import static io.paceline.catalog.snapshot.SnapshotBuilderTest.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +13,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.MemorySource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.Test;
 
 class CatalogWatchesTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private final CatalogWatches watches = new CatalogWatches();
+  private final MemorySource source = new MemorySource();
+  private final CatalogFront catalog = CatalogFront.open(source);
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final List<CatalogEvent> events = new ArrayList<>();
 
@@ -40,14 +42,14 @@ class CatalogWatchesTest {
   void the_first_event_is_the_full_state() {
     builder.put(entry("web", "n1", "w1", 80));
     publish();
-    watches.watch("web", events::add, tasks::add);
+    catalog.watch("web", events::add, tasks::add);
     runTasks();
-    assertThat(events).containsExactly(Current.of("web", watches.snapshot().service("web")));
+    assertThat(events).containsExactly(Current.of("web", catalog.snapshot().service("web")));
   }
 
   @Test
   void a_watch_of_an_unknown_service_starts_empty_and_reports_the_first_instance() {
-    watches.watch("web", events::add, tasks::add);
+    catalog.watch("web", events::add, tasks::add);
     runTasks();
     assertThat(events).hasSize(1);
     assertThat(((Current) events.get(0)).view().isEmpty()).isTrue();
@@ -60,11 +62,11 @@ class CatalogWatchesTest {
   void a_snapshot_is_delivered_when_its_listeners_have_run() {
     List<Runnable> subscribers =
         List.of(
-            () -> watches.watch("web", events::add, tasks::add),
-            () -> watches.watchAll(snapshot -> {}, tasks::add));
+            () -> catalog.watch("web", events::add, tasks::add),
+            () -> catalog.watchAll(snapshot -> {}, tasks::add));
     for (Runnable subscribe : subscribers) {
       subscribe.run();
-      CompletableFuture<Void> delivered = watches.delivered();
+      CompletableFuture<Void> delivered = source.delivered();
       boolean wasEarly = delivered.isDone();
       runTasks();
       assertThat(wasEarly).isFalse();
@@ -74,7 +76,7 @@ class CatalogWatchesTest {
 
   @Test
   void changes_arrive_as_registered_updated_and_deregistered() {
-    watches.watch("web", events::add, tasks::add);
+    catalog.watch("web", events::add, tasks::add);
     runTasks();
     put(entry("web", "n1", "w1", 80));
     runTasks();
@@ -93,23 +95,23 @@ class CatalogWatchesTest {
   @Test
   void a_catalog_listener_receives_the_current_snapshot_and_then_only_the_newest() {
     put(entry("web", "n1", "w1", 80));
-    CatalogSnapshot first = watches.snapshot();
+    CatalogSnapshot first = catalog.snapshot();
     List<CatalogSnapshot> snapshots = new ArrayList<>();
-    watches.watchAll(snapshots::add, tasks::add);
+    catalog.watchAll(snapshots::add, tasks::add);
     runTasks();
     put(entry("web", "n1", "w1", 81));
     put(entry("db", "n1", "d1", 90));
     runTasks();
-    watches.publish(watches.snapshot());
+    source.publish(catalog.snapshot());
     runTasks();
-    assertThat(snapshots).containsExactly(first, watches.snapshot());
+    assertThat(snapshots).containsExactly(first, catalog.snapshot());
   }
 
   @Test
   void a_catalog_listener_that_throws_keeps_receiving_snapshots_until_closed() {
     List<CatalogSnapshot> snapshots = new ArrayList<>();
     Subscription subscription =
-        watches.watchAll(
+        catalog.watchAll(
             snapshot -> {
               snapshots.add(snapshot);
               throw new IllegalStateException("thrown by the test");
@@ -127,7 +129,7 @@ class CatalogWatchesTest {
 
   @Test
   void changes_are_coalesced_for_a_slow_listener() {
-    watches.watch("web", events::add, tasks::add);
+    catalog.watch("web", events::add, tasks::add);
     runTasks();
     put(entry("web", "n1", "w1", 80));
     put(entry("web", "n1", "w1", 81));
@@ -142,7 +144,7 @@ class CatalogWatchesTest {
 
   @Test
   void changes_of_other_services_do_not_wake_a_watch() {
-    watches.watch("web", events::add, tasks::add);
+    catalog.watch("web", events::add, tasks::add);
     runTasks();
     publish();
     runTasks();
@@ -152,7 +154,7 @@ class CatalogWatchesTest {
 
   @Test
   void a_listener_that_throws_keeps_receiving_events() {
-    watches.watch(
+    catalog.watch(
         "web",
         event -> {
           events.add(event);
@@ -169,7 +171,7 @@ class CatalogWatchesTest {
 
   @Test
   void a_closed_watch_is_silent_and_closing_twice_is_fine() {
-    Subscription watch = watches.watch("web", events::add, tasks::add);
+    Subscription watch = catalog.watch("web", events::add, tasks::add);
     runTasks();
     put(entry("web", "n1", "w1", 80));
     watch.close();
@@ -183,7 +185,7 @@ class CatalogWatchesTest {
   @Test
   void an_executor_that_refuses_harms_neither_publisher_nor_later_events() {
     AtomicInteger refusals = new AtomicInteger(1);
-    watches.watch(
+    catalog.watch(
         "web",
         events::add,
         task -> {
@@ -205,7 +207,7 @@ class CatalogWatchesTest {
     CountDownLatch release = new CountDownLatch(1);
     ExecutorService executor = Executors.newSingleThreadExecutor();
     try {
-      watches.watch(
+      catalog.watch(
           "web",
           event -> {
             blocked.countDown();
@@ -213,7 +215,7 @@ class CatalogWatchesTest {
           },
           executor);
       assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
-      watches.watch("web", events::add, tasks::add);
+      catalog.watch("web", events::add, tasks::add);
       runTasks();
       put(entry("web", "n1", "w1", 80)); // returns although the first listener blocks
       runTasks();
@@ -235,7 +237,7 @@ class CatalogWatchesTest {
     CountDownLatch sawTheEnd = new CountDownLatch(1);
     ExecutorService executor = Executors.newFixedThreadPool(2);
     try {
-      watches.watch(
+      catalog.watch(
           "web",
           event -> {
             if (running.incrementAndGet() != 1) {
@@ -266,7 +268,7 @@ class CatalogWatchesTest {
     assertThat(fault.get()).as("seed %s", seed).isEmpty();
     assertThat(played.values())
         .as("seed %s", seed)
-        .containsExactlyElementsOf(watches.snapshot().service("web").entries());
+        .containsExactlyElementsOf(catalog.snapshot().service("web").entries());
   }
 
   /** Applies an event to a copy of the state, as a user's listener would; fails if inconsistent. */
@@ -301,7 +303,7 @@ class CatalogWatchesTest {
   }
 
   private void publish() {
-    watches.publish(builder.snapshot());
+    source.publish(builder.snapshot());
   }
 
   private void runTasks() {

@@ -3,18 +3,18 @@ package io.paceline.wiring;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceCatalog.ServiceListener;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogRelay;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -26,82 +26,85 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's catalog with the service {@code consul} added. In Consul its instances are the servers,
- * and clients rely on it. Here they are the alive Paceline members, at their gossip address. They
- * are derived from the membership, not registered or replicated. A change of the node's catalog is
- * visible here at once. Thread-safe.
+ * The gossip catalog with the service {@code consul} added. In Consul its instances are the
+ * servers, and clients rely on it. Here they are the alive Paceline members, at their gossip
+ * address. They are derived from the membership, not registered or replicated. A change of the
+ * gossip catalog is visible here at once. Thread-safe.
  */
-public final class MemberServiceCatalog implements ServiceCatalog {
+public final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;
 
   private final GossipNode node;
-  private final CatalogWatches watches = new CatalogWatches();
+  private final CatalogSource gossip;
   private final Instances instances = new Instances();
+  private final AtomicReference<Snapshot> latest;
 
-  private MemberServiceCatalog(GossipNode node) {
+  public MemberServiceSource(GossipNode node) {
     this.node = node;
-  }
-
-  /** Follows the node until that is closed. */
-  public static ServiceCatalog of(GossipNode node) {
-    MemberServiceCatalog catalog = new MemberServiceCatalog(node);
-    node.catalog().watchAll(new CatalogRelay(catalog::refresh, catalog.watches::delivered));
-    return catalog;
+    this.gossip = CatalogFront.of(node.catalog()).source();
+    this.latest = new AtomicReference<>(new Snapshot(1));
   }
 
   @Override
   public CatalogSnapshot snapshot() {
-    return watches.snapshot() instanceof Snapshot last && last.isCurrent() ? last : refresh();
+    while (true) {
+      Snapshot last = latest.get();
+      if (last.isCurrent()) {
+        return last;
+      }
+      Snapshot next = new Snapshot(last.version + 1);
+      if (latest.compareAndSet(last, next)) {
+        return next;
+      }
+    }
   }
 
   @Override
-  public CompletableFuture<Void> ready() {
-    return node.catalog().ready();
+  public Subscription subscribe(SourceListener listener) {
+    return gossip.subscribe(listener);
   }
 
   @Override
-  public CompletableFuture<Void> load(String service) {
-    return node.catalog().load(service);
+  public boolean request(String service) {
+    return gossip.request(service);
   }
 
   @Override
-  public CompletableFuture<Void> loadLocal(String service) {
-    return node.catalog().loadLocal(service);
+  public Subscription retain(String service) {
+    return gossip.retain(service);
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    return gossip.caughtUp();
+  }
+
+  @Override
+  public Failover.Permission failover(String service) {
+    return gossip.failover(service);
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return gossip.forwardedLookups();
   }
 
   @Override
   public void requestProbe(ServiceEntry entry) {
-    node.catalog().requestProbe(entry);
-  }
-
-  private synchronized CatalogSnapshot refresh() {
-    if (!(watches.snapshot() instanceof Snapshot last && last.isCurrent())) {
-      watches.publish(new Snapshot(watches.snapshot().version() + 1));
-    }
-    return watches.snapshot();
+    gossip.requestProbe(entry);
   }
 
   @Override
-  public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    refresh();
-    return watches.watch(service, listener, executor);
-  }
-
-  @Override
-  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    refresh();
-    return watches.watchAll(listener, executor);
-  }
+  public void close() {}
 
   /** Derives the service when it is first read: most snapshots are never asked for it. */
   private final class Snapshot implements CatalogSnapshot {
     private final long version;
-    private final CatalogSnapshot registered = node.catalog().snapshot();
+    private final CatalogSnapshot registered = gossip.snapshot();
     private final List<Member> members = node.members();
     private volatile @Nullable ServiceView view;
 
@@ -111,7 +114,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
 
     @SuppressWarnings("ReferenceEquality") // both are replaced only when they change
     boolean isCurrent() {
-      return registered == node.catalog().snapshot() && members == node.members();
+      return registered == gossip.snapshot() && members == node.members();
     }
 
     @Override
@@ -122,11 +125,6 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     @Override
     public Freshness freshness() {
       return registered.freshness();
-    }
-
-    @Override
-    public Freshness freshness(String service) {
-      return registered.freshness(service);
     }
 
     @Override
@@ -154,16 +152,6 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     @Override
     public Collection<NodeEntry> nodes() {
       return registered.nodes();
-    }
-
-    @Override
-    public List<RemoteDatacenter> remotes() {
-      return registered.remotes();
-    }
-
-    @Override
-    public Freshness remotesFreshness() {
-      return registered.remotesFreshness();
     }
 
     private ServiceView view() {

@@ -1,14 +1,16 @@
-package io.paceline.catalog.watch;
+package io.paceline.catalog.front;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog.ServiceListener;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.SharedThreads;
 import java.util.Set;
@@ -16,56 +18,75 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the watches of a {@link ServiceCatalog}. The catalog publishes its snapshots here, and
- * each watch delivers the differences to its listener.
+ * Implements the watches of a {@link ServiceCatalog}. After each change of the catalog, each watch
+ * delivers the differences to its listener.
  *
  * <p>Events are never queued. A watch stores the last view that it delivered. When it runs on the
  * listener's executor, it compares that view with the newest one. A slow listener therefore
  * receives fewer, coalesced events, and a blocked listener costs only one object.
  *
- * <p>{@link #publish} must be called by a single thread, the publisher. It does not block, and
- * looks up one view per watch. All other methods are safe for use by many threads.
+ * <p>Thread-safe. {@link #onChange} looks up one view per watch, and runs no listener unless its
+ * executor is direct.
  */
-public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
+@SuppressWarnings("ReferenceEquality") // snapshots and views are replaced only when they change
+final class CatalogWatches {
+  private final Supplier<CatalogSnapshot> catalog;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> awaitingReady = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
-  private volatile CatalogSnapshot current = new SnapshotBuilder().snapshot();
 
-  /** The last published snapshot; initially an empty catalog with version 0. */
-  @Override
-  public CatalogSnapshot snapshot() {
-    return current;
+  /** The snapshot that the watches deliver; written under the lock. */
+  private volatile CatalogSnapshot current;
+
+  CatalogWatches(Supplier<CatalogSnapshot> catalog) {
+    this.catalog = catalog;
+    this.current = catalog.get();
   }
 
-  @Override
+  /** Implements {@link ServiceCatalog#ready}. */
   @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
-  public CompletableFuture<Void> ready() {
-    CompletableFuture<Void> ready = ServiceCatalog.super.ready();
-    awaitingReady.add(ready); // before the check, so that a concurrent close finds it
+  CompletableFuture<Void> ready() {
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    awaitingReady.add(ready); // before the checks, so that a concurrent change or close finds it
     var unused = ready.whenComplete((done, failure) -> awaitingReady.remove(ready));
-    if (closed) {
-      endWait(ready);
+    if (isReady(catalog.get())) {
+      ready.complete(null);
+    } else if (closed) {
+      endWaitsForReady(catalog.get());
     }
     return ready;
   }
 
-  private void endWait(CompletableFuture<Void> ready) {
-    if (current.sourceFreshness().isUnknown()) {
-      SharedThreads.fail(ready, new IllegalStateException("the catalog is closed"));
-    } else {
-      SharedThreads.complete(ready, null);
+  private static boolean isReady(CatalogSnapshot snapshot) {
+    return !snapshot.sourceFreshness().isUnknown();
+  }
+
+  private void endWaitsForReady(CatalogSnapshot last) {
+    for (CompletableFuture<Void> ready : awaitingReady) {
+      if (isReady(last)) {
+        SharedThreads.complete(ready, null);
+      } else {
+        SharedThreads.fail(ready, new IllegalStateException("the catalog is closed"));
+      }
     }
   }
 
-  /** Makes a snapshot the current one and wakes the watches whose service differs. */
-  public void publish(CatalogSnapshot snapshot) {
+  /** Reads the catalog, and wakes the watches whose service differs. */
+  synchronized void onChange() {
+    CatalogSnapshot snapshot = catalog.get();
+    if (snapshot == current) {
+      return;
+    }
     current = snapshot; // before any wake-up: a watch that runs must find it
+    if (isReady(snapshot)) {
+      endWaitsForReady(snapshot);
+    }
     for (Watch watch : watches) {
       watch.onPublished(snapshot);
     }
@@ -73,71 +94,59 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Completes when every listener has returned from the snapshots that were published so far, also
-   * those behind a {@link CatalogRelay}. See {@link CoalescedTask#flush} for slow listeners. Never
-   * fails; chained code must not block.
+   * A lookup reads the sources, so it sees a change before {@link #onChange} is called. A new watch
+   * must not start with an older state than its caller has already seen.
    */
-  public CompletableFuture<Void> delivered() {
+  private void catchUp() {
+    if (current != catalog.get()) {
+      onChange();
+    }
+  }
+
+  /**
+   * Completes when every listener has returned from the changes so far. See {@link
+   * CoalescedTask#flush} for slow listeners. Never fails; chained code must not block.
+   */
+  CompletableFuture<Void> delivered() {
     return CompletableFuture.allOf(
         Stream.concat(
                 watches.stream().map(watch -> watch.task.flush()),
-                wholeWatches.stream().map(SnapshotWatch::flush))
+                wholeWatches.stream().map(watch -> watch.task.flush()))
             .filter(flushed -> !flushed.isDone())
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /**
-   * Starts a watch; see {@link ServiceCatalog#watch}.
-   *
-   * @param executor must run tasks on another thread; a direct executor would run the listener on
-   *     the publisher's thread
-   */
-  @Override
-  public Subscription watch(String service, ServiceListener listener, Executor executor) {
+  /** Starts a watch of one service; see {@link ServiceCatalog#watch}. */
+  Subscription watch(String service, ServiceListener listener, Executor executor) {
     requireNonNull(service, "service");
     requireNonNull(listener, "listener");
+    catchUp();
     Watch watch = new Watch(service, listener, executor);
     watches.add(watch); // before the first run, so that no snapshot falls between the two
     watch.wake();
     return watch;
   }
 
-  /**
-   * Watches the whole catalog. The listener first receives the current snapshot, then the newest
-   * one after each change; intermediate snapshots may be skipped. It always runs on the executor,
-   * as in {@link #watch}.
-   */
-  @Override
-  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+  /** Starts a watch of all snapshots; see {@link ServiceCatalog#watchAll}. */
+  Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     requireNonNull(listener, "listener");
+    catchUp();
     SnapshotWatch watch = new SnapshotWatch(listener, executor);
     wholeWatches.add(watch); // before the first run, so that no snapshot falls between the two
     watch.wake();
     return watch;
   }
 
-  /**
-   * For a lookup: a closed catalog would return its last instances indefinitely.
-   *
-   * @throws IllegalStateException if this is closed
-   */
-  public void requireOpen() {
-    if (closed) {
-      throw new IllegalStateException("the catalog is closed");
-    }
-  }
-
   /** Closes every watch, and ends every wait for {@link #ready}. */
-  @Override
-  public void close() {
+  void close() {
     closed = true;
-    awaitingReady.forEach(this::endWait);
+    endWaitsForReady(catalog.get());
     wholeWatches.forEach(SnapshotWatch::close);
     watches.forEach(Watch::close);
   }
 
   /**
-   * A watch of one service. The publisher's thread wakes it, and {@link CoalescedTask} runs it on
+   * A watch of one service. The thread of a source wakes it, and {@link CoalescedTask} runs it on
    * the listener's executor. The listener never runs concurrently, and each wake-up is followed by
    * a read of that snapshot or a newer one.
    */
@@ -147,7 +156,7 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     private final ServiceListener listener;
     private final CoalescedTask task;
 
-    /** The last view compared by the publisher; confined to its thread. */
+    /** The last view that {@link #onChange} has compared; accessed only under its lock. */
     private @Nullable ServiceView published;
 
     /** The last delivered view; accessed only by the running task. */
@@ -160,7 +169,7 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     }
 
     void onPublished(CatalogSnapshot snapshot) {
-      ServiceView view = snapshot.preferred(service, Failover.ANY);
+      ServiceView view = Failover.preferred(snapshot, service, Failover.ANY);
       if (published == null || differs(published, view)) {
         published = view;
         wake();
@@ -172,12 +181,23 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     }
 
     private void deliver() {
-      ServiceView view = current.preferred(service, Failover.ANY);
+      ServiceView view = Failover.preferred(current, service, Failover.ANY);
       ServiceView before = delivered;
       delivered = view;
-      if (before == null || differs(before, view)) {
-        CatalogEvent.between(service, before, view).forEach(this::emit);
+      if (before == null || !before.freshness().equals(view.freshness())) {
+        emit(CatalogEvent.Current.of(service, view));
+      } else if (differs(before, view)) {
+        Difference.ofService(before, view).forEach(change -> emit(event(change)));
       }
+    }
+
+    private CatalogEvent event(Difference<ServiceEntry> change) {
+      if (change.after() == null) {
+        return CatalogEvent.Deregistered.of(service, change.latest());
+      }
+      return change.before() == null
+          ? CatalogEvent.Registered.of(service, change.latest())
+          : CatalogEvent.Updated.of(service, change.latest());
     }
 
     private void emit(CatalogEvent event) {
@@ -185,7 +205,6 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     }
 
     /** Each lookup of a service without usable instances may return a new view. */
-    @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
     private static boolean differs(ServiceView a, ServiceView b) {
       boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());
       return !sameEntries || !a.freshness().equals(b.freshness());
@@ -216,13 +235,6 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
       task.wake();
     }
 
-    CompletableFuture<Void> flush() {
-      return listener instanceof CatalogRelay relay
-          ? task.flush().thenCompose(passedOn -> relay.delivered().get())
-          : task.flush();
-    }
-
-    @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when something changed
     private void deliver() {
       CatalogSnapshot snapshot = current;
       if (snapshot != delivered) {

@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
@@ -23,6 +24,7 @@ import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -52,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A gossip node that offers instances of services that Consul protects, and has the name of one of
  * Consul's nodes: port 666 is the intruder's, port 80 is Consul's.
  */
-final class MergedCatalogTest {
+final class MergedSourceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Map<String, String> REGISTERS = Map.of(ClusterMember.ACCESS_TAG, "dc1");
   private static final ServiceInstance API =
@@ -61,8 +63,8 @@ final class MergedCatalogTest {
   private ScriptedCatalog server;
   private ConsulServers servers;
   private GossipNode node;
-  private @Nullable ConsulCatalog consul;
-  private @Nullable MergedCatalog merged;
+  private @Nullable CatalogFront consul;
+  private @Nullable CatalogFront merged;
   private volatile Set<String> stored = Set.of();
 
   @BeforeEach
@@ -71,7 +73,7 @@ final class MergedCatalogTest {
     servers = ConsulServers.of(ConsulConfig.of(server.address()));
     node = GossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
     for (String service : List.of("db", "web", "only-gossip")) {
-      node.catalog().register(ServiceInstance.builder(service).port(666).build()).get();
+      node.registry().register(ServiceInstance.builder(service).port(666).build()).get();
     }
   }
 
@@ -105,11 +107,12 @@ final class MergedCatalogTest {
             stored = names;
           }
         };
-    ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
     consul = catalog;
     merged =
-        MergedCatalog.start(
-            GossipCluster.of(node), catalog, SharedServices.of(List.of(shared)), "", store);
+        CatalogFront.open(
+            MergedSource.start(
+                GossipCluster.of(node), catalog, SharedServices.of(List.of(shared)), "", store));
   }
 
   private List<Integer> ports(String service) {
@@ -142,7 +145,7 @@ final class MergedCatalogTest {
     awaitPorts("db", 80);
     server.remove("db");
     awaitPorts("db");
-    node.catalog().register(ServiceInstance.builder("later").port(666).build()).join();
+    node.registry().register(ServiceInstance.builder("later").port(666).build()).join();
     awaitPorts("later", 666);
     assertThat(ports("db")).isEmpty();
   }
@@ -198,11 +201,11 @@ final class MergedCatalogTest {
     awaitPorts("db");
     awaitPorts("shared");
 
-    try (LinkedCatalog linked = linkedTo("db", "shared", "only-remote")) {
+    try (CatalogFront linked = linkedTo("db", "shared", "only-remote")) {
       CatalogSnapshot snapshot = linked.snapshot();
-      assertThat(snapshot.preferred("DB", Failover.ANY).isAbsent()).isTrue();
-      assertThat(snapshot.preferred("shared", Failover.ANY).entries()).hasSize(1);
-      assertThat(snapshot.preferred("only-remote", Failover.ANY).entries()).hasSize(1);
+      assertThat(Failover.preferred(snapshot, "DB", Failover.ANY).isAbsent()).isTrue();
+      assertThat(Failover.preferred(snapshot, "shared", Failover.ANY).entries()).hasSize(1);
+      assertThat(Failover.preferred(snapshot, "only-remote", Failover.ANY).entries()).hasSize(1);
       assertThat(snapshot.remote("dc2").orElseThrow().catalog().service("db").entries()).hasSize(1);
     }
   }
@@ -215,20 +218,21 @@ final class MergedCatalogTest {
     server.put("web", 80);
     merge(Set.of());
     awaitPorts("web", 80);
-    Objects.requireNonNull(merged).retain("only-remote");
+    Objects.requireNonNull(merged).retain("only-remote", Scope.LOCAL);
     await().until(() -> shown().service("only-remote").isAbsent());
 
-    try (LinkedCatalog linked = linkedTo("only-remote")) {
-      assertThat(linked.snapshot().preferred("only-remote", Failover.ANY).isUnknown()).isTrue();
+    try (CatalogFront linked = linkedTo("only-remote")) {
+      assertThat(Failover.preferred(linked.snapshot(), "only-remote", Failover.ANY).isUnknown())
+          .isTrue();
     }
   }
 
-  private LinkedCatalog linkedTo(String... exports) {
+  private CatalogFront linkedTo(String... exports) {
     FakeDatacenters remotes = new FakeDatacenters();
     for (String service : exports) {
       remotes.put("dc2", ServiceInstance.builder(service).port(666));
     }
-    return LinkedCatalog.of(Objects.requireNonNull(merged), remotes);
+    return remotes.over(Objects.requireNonNull(merged).source());
   }
 
   @Test
@@ -263,7 +267,7 @@ final class MergedCatalogTest {
     merge(Set.of());
     Queue<ServiceView> shown = new ConcurrentLinkedQueue<>();
     try (GossipNode peer = join("peer", REGISTERS)) {
-      peer.catalog().register(API).join();
+      peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       await()
           .until(
@@ -289,11 +293,11 @@ final class MergedCatalogTest {
     server.put("api", "paceline-peer", 80);
     mergeNamesOfConsul(withGossipServices);
     try (GossipNode peer = join("peer", REGISTERS)) {
-      peer.catalog().register(API).join();
+      peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       awaitPorts("api", 80);
 
-      peer.catalog().deregister(API.id()).join();
+      peer.registry().deregister(API.id()).join();
 
       await().until(() -> shown().service("api").isAbsent());
       assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
@@ -320,7 +324,7 @@ final class MergedCatalogTest {
   void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(
       boolean withGossipServices) throws IOException {
     try (GossipNode peer = join("peer", REGISTERS)) {
-      peer.catalog().register(API).join();
+      peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(withGossipServices);
 
@@ -340,7 +344,7 @@ final class MergedCatalogTest {
     try (GossipNode peer = join("peer", REGISTERS)) {
       assertThat(current(Objects.requireNonNull(merged), "api").isAbsent()).isTrue();
 
-      peer.catalog().register(API).join();
+      peer.registry().register(API).join();
 
       await().until(() -> shown().service("api").freshness().reason().contains("not reached"));
       server.put("api", "paceline-peer", 80);
@@ -367,8 +371,8 @@ final class MergedCatalogTest {
     server.put("api", "paceline-peer", 80);
     MovingPeer peers = new MovingPeer();
     peers.moveTo("10.9.9.9");
-    consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
-    merged = MergedCatalog.startWithoutGossipServices(peers, consul, "");
+    consul = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+    merged = CatalogFront.open(MergedSource.startWithoutGossipServices(peers, consul, ""));
     awaitPorts("api", 80);
 
     peers.moveTo("10.9.9.10");
@@ -381,13 +385,14 @@ final class MergedCatalogTest {
     private final ClusterMember peer =
         new FakeMember("peer", REGISTERS, ClusterMember.Status.ALIVE);
     private final SnapshotBuilder builder = new SnapshotBuilder();
-    private final CatalogWatches catalog = new CatalogWatches();
+    private final MemorySource source = new MemorySource();
+    private final CatalogFront catalog = CatalogFront.open(source);
 
     void moveTo(String address) {
       NodeEntry host = NodeEntry.builder(peer.name(), address, "dc1").build();
       builder.putNode(host);
       builder.put(ServiceEntry.of(API.toBuilder().node(host.name()).build(), host));
-      catalog.publish(builder.snapshot());
+      source.publish(builder.snapshot());
     }
 
     @Override
@@ -424,7 +429,7 @@ final class MergedCatalogTest {
   @Test
   void lookup_waits_for_a_copy_that_is_about_to_reach_consul() throws IOException {
     try (GossipNode peer = join("peer", REGISTERS)) {
-      peer.catalog().register(API).join();
+      peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(false);
       long askedAt = System.nanoTime();
@@ -450,8 +455,10 @@ final class MergedCatalogTest {
     if (withGossipServices) {
       merge(Set.of("api"));
     } else {
-      consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
-      merged = MergedCatalog.startWithoutGossipServices(GossipCluster.of(node), consul, "");
+      consul = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+      merged =
+          CatalogFront.open(
+              MergedSource.startWithoutGossipServices(GossipCluster.of(node), consul, ""));
     }
   }
 
@@ -477,8 +484,8 @@ final class MergedCatalogTest {
   void a_local_change_is_shown_when_the_catalog_has_caught_up() {
     merge(Set.of(), "web");
     for (int port = 1; port <= 200; port++) {
-      node.catalog().register(ServiceInstance.builder("web").port(port).build()).join();
-      Objects.requireNonNull(merged).caughtUp().join();
+      node.registry().register(ServiceInstance.builder("web").port(port).build()).join();
+      Objects.requireNonNull(merged).source().caughtUp().join();
       assertThat(ports("web")).containsExactly(port);
     }
   }

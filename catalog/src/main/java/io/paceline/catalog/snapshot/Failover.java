@@ -1,14 +1,19 @@
-package io.paceline.catalog;
+package io.paceline.catalog.snapshot;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule "local first, then the nearest" behind {@link CatalogSnapshot#preferred}, for code that
- * serves a catalog through a protocol of its own, as DNS and HTTP do. It picks the first datacenter
- * that has an instance of the best available grade: passing, warning, stale, draining. Pure
- * functions.
+ * The rule "local first, then the nearest", which lookups, choosers, DNS and HTTP share. It picks
+ * the first datacenter that has an instance of the best available grade: passing, warning, stale,
+ * draining. Pure functions.
  */
 public final class Failover {
   /** The filter that lets every instance count. */
@@ -51,6 +56,25 @@ public final class Failover {
   private Failover() {}
 
   /**
+   * Returns the view of a service in the datacenter that should get its traffic. If no datacenter
+   * has a usable instance, it is the local view with {@linkplain CatalogSnapshot#freshness(String)
+   * the freshness of all}.
+   *
+   * @param filter the instances that count; the view contains the others too
+   */
+  public static ServiceView preferred(
+      CatalogSnapshot snapshot, String service, Predicate<? super ServiceEntry> filter) {
+    ServiceView local = snapshot.service(service);
+    RemoteDatacenter target =
+        target(local.entries(), snapshot.failoverOrder(service), service, filter);
+    if (target != null) {
+      return target.catalog().service(service);
+    }
+    Freshness all = snapshot.freshness(service);
+    return all.isCurrent() || hasUsable(local.entries(), filter) ? local : local.withFreshness(all);
+  }
+
+  /**
    * The datacenter that should get the traffic of a service; null for the local one.
    *
    * @param remotes the service's {@link CatalogSnapshot#failoverOrder}
@@ -86,7 +110,8 @@ public final class Failover {
   }
 
   /** Whether an instance that passes the filter is not critical. */
-  static boolean hasUsable(List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
+  private static boolean hasUsable(
+      List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
     return best(entries, filter) != Grade.UNUSABLE;
   }
 

@@ -9,6 +9,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.collect.SortedTree;
 import io.paceline.gossip.GossipConfig;
@@ -32,14 +33,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class MemberServiceCatalogTest {
+class MemberServiceSourceTest {
   private static final String CONSUL = "/v1/health/service/consul?passing";
 
   @AutoClose("abort")
   private final GossipNode a = start("a");
 
-  private final ServiceCatalog services = MemberServiceCatalog.of(a);
-  private final HttpApi api = HttpApi.builder(services, a.catalog(), "a").gossip(a).build();
+  private final ServiceCatalog services =
+      CatalogFront.of(a.catalog()).withSource(new MemberServiceSource(a));
+  private final HttpApi api = HttpApi.builder(services, a.registry(), "a").gossip(a).build();
 
   @Test
   void instances_of_consul_are_the_alive_members() {
@@ -63,7 +65,7 @@ class MemberServiceCatalogTest {
   @Test
   void a_registration_is_visible_at_once_and_keeps_the_view_of_consul() {
     ServiceView before = services.lookup("consul");
-    a.catalog().register(ServiceInstance.builder("web").port(0).build()).join();
+    a.registry().register(ServiceInstance.builder("web").port(0).build()).join();
 
     assertThat(send("/v1/catalog/services").join().body().utf8())
         .isEqualTo("{\"consul\":[],\"web\":[]}");
@@ -82,11 +84,11 @@ class MemberServiceCatalogTest {
   @Test
   void a_registration_replaces_the_derived_instance_until_it_is_removed() {
     ServiceView derived = services.lookup("consul");
-    a.catalog().register(ServiceInstance.builder("consul").port(1).build()).join();
+    a.registry().register(ServiceInstance.builder("consul").port(1).build()).join();
     assertThat(services.lookup("consul").entries())
         .extracting(entry -> entry.instance().port())
         .containsExactly(1);
-    a.catalog().deregister("consul").join();
+    a.registry().deregister("consul").join();
     assertThat(services.lookup("consul")).isEqualTo(derived);
   }
 
@@ -110,7 +112,7 @@ class MemberServiceCatalogTest {
         };
     List<Member> before = members.values(counted);
     List<Member> after = members.without("n77").values(counted);
-    MemberServiceCatalog.Instances instances = new MemberServiceCatalog.Instances();
+    MemberServiceSource.Instances instances = new MemberServiceSource.Instances();
     instances.view(catalog.snapshot(), before);
     reads.set(0);
 

@@ -1,6 +1,8 @@
-package io.paceline.catalog;
+package io.paceline.catalog.source;
 
-import com.google.auto.value.AutoValue;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,25 +28,18 @@ public interface ForwardedLookups {
   /** Executes a prepared query. One that does not exist has no instances. */
   CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId);
 
-  /** What a prepared query has selected. Immutable. */
-  @AutoValue
-  abstract class PreparedQueryResult {
-    PreparedQueryResult() {}
-
-    /** A result from its parts, for implementations. */
-    public static PreparedQueryResult of(
-        List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {
-      return new AutoValue_ForwardedLookups_PreparedQueryResult(
-          List.copyOf(entries), ttl, freshness);
+  /**
+   * What a prepared query has selected.
+   *
+   * @param entries the instances; after a failover, those of another datacenter
+   * @param ttl the TTL of its DNS records, if the query defines one
+   * @param freshness not current if gossip makes the selection doubtful. No instances then mean
+   *     unknown
+   */
+  record PreparedQueryResult(
+      List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {
+    public PreparedQueryResult {
+      entries = List.copyOf(entries);
     }
-
-    /** The instances; after a failover, those of another datacenter. */
-    public abstract List<ServiceEntry> entries();
-
-    /** The TTL of its DNS records, if the query defines one. */
-    public abstract Optional<Duration> ttl();
-
-    /** Not current if gossip makes the selection doubtful. No instances then mean unknown. */
-    public abstract Freshness freshness();
   }
 }

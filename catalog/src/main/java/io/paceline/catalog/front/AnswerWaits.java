@@ -1,0 +1,72 @@
+package io.paceline.catalog.front;
+
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.validation.Names;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+
+/**
+ * The callers that wait for the first answer about a service. A wait ends when the sources no
+ * longer report the answer as pending, or after the longest wait. Callers that wait for the same
+ * service share one timer. Thread-safe.
+ */
+final class AnswerWaits {
+  /** DNS clients choose the names. Beyond this many, a query is answered at once, as unknown. */
+  static final int MAX_WAITS = 32_768;
+
+  private record Key(String service, Scope scope) {}
+
+  private final BiPredicate<String, Scope> isPending;
+  private final Duration maxWait;
+  private final Map<Key, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
+
+  /** Runs on a shared thread, because many waits must not delay the thread of a source. */
+  private final CoalescedTask recheck =
+      new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
+
+  AnswerWaits(BiPredicate<String, Scope> isPending, Duration maxWait) {
+    this.isPending = isPending;
+    this.maxWait = maxWait;
+  }
+
+  /** Returns a future of the caller's own: cancelling it or blocking it affects no other caller. */
+  CompletableFuture<Void> await(String service, Scope scope) {
+    if (waits.size() >= MAX_WAITS) {
+      return Futures.DONE;
+    }
+    Key key = new Key(Names.lowerCase(service), scope);
+    CompletableFuture<Void> wait = waits.computeIfAbsent(key, absent -> newWait());
+    // The caller's future completes after the removal, so that its next call starts a new wait.
+    CompletableFuture<Void> ended =
+        wait.thenRun(() -> waits.remove(key, wait)).thenRunAsync(() -> {}, SharedThreads.EXECUTOR);
+    if (!isPending.test(service, scope)) { // the answer has arrived before the wait was added
+      wait.complete(null);
+    }
+    return ended;
+  }
+
+  private CompletableFuture<Void> newWait() {
+    return SharedThreads.completeAfter(maxWait, new CompletableFuture<>(), null);
+  }
+
+  /** Ends the waits whose answers are no longer pending. */
+  void onChange() {
+    if (!waits.isEmpty()) {
+      recheck.wake();
+    }
+  }
+
+  private void endAnswered() {
+    waits.forEach(
+        (key, wait) -> {
+          if (!isPending.test(key.service(), key.scope())) {
+            wait.complete(null);
+          }
+        });
+  }
+}

@@ -1,0 +1,249 @@
+package io.paceline.catalog.front;
+
+import static io.paceline.catalog.source.CatalogSource.ALL;
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ExpectedAnswer;
+import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.catalog.source.SourceListener;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.LoggedTask;
+import io.paceline.concurrent.SharedThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * The only implementation of {@link ServiceCatalog} (ADR 119). It joins a {@link CatalogSource} for
+ * the local datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and
+ * the wait for a first answer.
+ *
+ * <p>Consul and linked datacenters send a service only on demand, and there are two kinds of
+ * demand. {@link #load(String, Scope)} and the lookups request a service until it is idle. {@link
+ * #retain} and the watches request it until they are closed.
+ *
+ * <p>The DNS and HTTP servers answer from snapshots, and request only what each query needs. They
+ * reach the methods for that through {@link #of}.
+ *
+ * <p>Thread-safe; no method blocks. It has no thread of its own: the thread that changes a source
+ * also wakes the watches.
+ */
+public final class CatalogFront implements ServiceCatalog, AutoCloseable {
+  private final CatalogSource source;
+  private final RemoteCatalogs remotes;
+  private final UnaryOperator<Executor> guard;
+  private final LinkedSnapshots snapshots;
+  private final CatalogWatches watches;
+  private final Duration maxWait;
+  private final AnswerWaits waits;
+  private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
+
+  private volatile boolean closed;
+
+  private CatalogFront(
+      CatalogSource source,
+      RemoteCatalogs remotes,
+      UnaryOperator<Executor> guard,
+      Duration maxWait) {
+    this.source = source;
+    this.remotes = remotes;
+    this.guard = guard;
+    this.maxWait = maxWait;
+    this.waits = new AnswerWaits(this::isPending, maxWait);
+    this.snapshots = new LinkedSnapshots(source, remotes);
+    this.watches = new CatalogWatches(snapshots::current);
+  }
+
+  /** Returns a catalog without linked datacenters. Closing it closes the source. */
+  public static CatalogFront open(CatalogSource source) {
+    return open(source, RemoteCatalogs.NONE, UnaryOperator.identity(), ExpectedAnswer.MAX_WAIT);
+  }
+
+  /**
+   * Returns a catalog with linked datacenters. Closing it closes the source.
+   *
+   * @param guard wraps the executor of each listener, to keep the listener off an event loop
+   * @param maxWait how long a load waits; {@link ExpectedAnswer#MAX_WAIT} except in tests
+   */
+  public static CatalogFront open(
+      CatalogSource source,
+      RemoteCatalogs remotes,
+      UnaryOperator<Executor> guard,
+      Duration maxWait) {
+    CatalogFront front = new CatalogFront(source, remotes, guard, maxWait);
+    // An application's executor may throw, which must not stop the thread of a source.
+    Runnable onChange = LoggedTask.of(front::onChange);
+    front.closedWithThis.add(
+        source.subscribe(new SourceListener(onChange, front.watches::delivered)));
+    front.closedWithThis.add(remotes.subscribe(onChange));
+    return front;
+  }
+
+  /**
+   * Returns the given catalog with its internal methods.
+   *
+   * @throws IllegalArgumentException if Paceline has not created the catalog. A wrapper would hide
+   *     what its source loads on demand, so it is rejected rather than served incompletely
+   */
+  public static CatalogFront of(ServiceCatalog catalog) {
+    if (requireNonNull(catalog, "catalog") instanceof CatalogFront front) {
+      return front;
+    }
+    throw new IllegalArgumentException(
+        "the catalog must be one that Paceline has created, such as Paceline.catalog(), but is a "
+            + catalog.getClass().getName());
+  }
+
+  /**
+   * Returns a second catalog that has the same linked datacenters, and another source for the local
+   * one. It is closed when this catalog is.
+   */
+  public CatalogFront withSource(CatalogSource other) {
+    CatalogFront derived = open(other, remotes, guard, maxWait);
+    closedWithThis.add(derived::close);
+    return derived;
+  }
+
+  /** Returns the source of the local datacenter. */
+  public CatalogSource source() {
+    return source;
+  }
+
+  private void onChange() {
+    waits.onChange();
+    watches.onChange();
+  }
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return snapshots.current();
+  }
+
+  @Override
+  public CompletableFuture<Void> ready() {
+    return watches.ready();
+  }
+
+  @Override
+  public CompletableFuture<Void> load(String service) {
+    return load(service, Scope.EVERYWHERE);
+  }
+
+  /** Loads a service, or {@link CatalogSource#ALL}, from the given datacenters. */
+  public CompletableFuture<Void> load(String service, Scope scope) {
+    requireOpen();
+    return request(service, scope) ? waits.await(service, scope) : Futures.DONE;
+  }
+
+  /** Returns whether an answer is pending. Both sides must get the request in any case. */
+  private boolean request(String service, Scope scope) {
+    boolean linked = scope != Scope.LOCAL && remotes.request(service);
+    boolean local = scope == Scope.LINKED ? isJoining() : source.request(service);
+    return linked || local;
+  }
+
+  /** A member that is still joining does not know whether its cluster has gateways. */
+  private boolean isJoining() {
+    return Cause.LOADING.explains(source.snapshot().sourceFreshness());
+  }
+
+  /** Repeats the request, because a gateway that was found since the first one must get it too. */
+  private boolean isPending(String service, Scope scope) {
+    return !closed && request(service, scope);
+  }
+
+  /** Keeps a service, or {@link CatalogSource#ALL}, loaded until the subscription is closed. */
+  public Subscription retain(String service, Scope scope) {
+    return switch (scope) {
+      case LOCAL -> source.retain(service);
+      case LINKED -> remotes.retain(service);
+      case EVERYWHERE -> source.retain(service).and(remotes.retain(service));
+    };
+  }
+
+  @Override
+  public ServiceView lookup(String service) {
+    return preferred(service, Failover.ANY);
+  }
+
+  @Override
+  public ServiceView lookup(String service, Predicate<? super ServiceEntry> filter) {
+    ServiceView view = preferred(service, filter);
+    return ServiceView.of(view.service(), view.select(filter), view.freshness());
+  }
+
+  private ServiceView preferred(String service, Predicate<? super ServiceEntry> filter) {
+    return Failover.preferred(snapshotFor(service), service, filter);
+  }
+
+  /**
+   * Requests a service from all datacenters, and returns the present snapshot without waiting.
+   *
+   * @throws IllegalStateException if the catalog is closed
+   */
+  public CatalogSnapshot snapshotFor(String service) {
+    requireOpen();
+    request(service, Scope.EVERYWHERE);
+    return snapshot();
+  }
+
+  /** A closed catalog would return its last instances indefinitely. */
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the catalog is closed");
+    }
+  }
+
+  @Override
+  public Subscription watch(String service, ServiceListener listener) {
+    return watch(service, listener, SharedThreads.EXECUTOR);
+  }
+
+  @Override
+  public Subscription watch(String service, ServiceListener listener, Executor executor) {
+    return watches
+        .watch(service, listener, guard.apply(executor))
+        .and(retain(service, Scope.EVERYWHERE));
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener) {
+    return watchAll(listener, SharedThreads.EXECUTOR);
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watchLoaded(listener, executor).and(retain(ALL, Scope.LOCAL));
+  }
+
+  /**
+   * Watches the snapshots as {@link #watchAll(Consumer, Executor)} does, but loads nothing. They
+   * may have only the services that other calls have requested.
+   */
+  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watches.watchAll(listener, guard.apply(executor));
+  }
+
+  /** Closes the watches and the source, and ends all waits. The last snapshot can still be read. */
+  @Override
+  public void close() {
+    closed = true;
+    closedWithThis.forEach(Subscription::close);
+    watches.close();
+    waits.onChange();
+    source.close();
+  }
+}

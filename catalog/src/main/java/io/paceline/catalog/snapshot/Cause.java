@@ -1,0 +1,77 @@
+package io.paceline.catalog.snapshot;
+
+import io.paceline.catalog.Freshness;
+import java.time.Duration;
+
+/**
+ * Why data is not current. Every {@link Freshness} other than {@link Freshness#CURRENT} is created
+ * here. Code decides by the cause; the {@linkplain Freshness#reason reason} is only shown to users.
+ */
+public enum Cause {
+  /** The data is on its way, and is expected in a moment. */
+  LOADING,
+  /** The source sends the data only on demand, and has not sent it. */
+  NOT_LOADED,
+  /** The source or the owner of the data does not respond, or refuses the read. */
+  UNAVAILABLE,
+  /** The source responds, but may lack some of the data. */
+  INCOMPLETE,
+  /** A member has a change that has not reached Consul. */
+  NOT_WRITTEN,
+  /** The data exceeds a limit. */
+  LIMIT,
+  /** The local member has left or stopped. */
+  STOPPED;
+
+  /** Returns the freshness of data that was never complete, or is no longer kept. */
+  public Freshness unknown(String reason) {
+    return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false);
+  }
+
+  /**
+   * Returns the freshness of data that has stopped being current.
+   *
+   * @param sinceNanos when it was last known to be current, as {@link System#nanoTime} counts
+   */
+  public Freshness stale(long sinceNanos, String reason) {
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false);
+  }
+
+  /** Like {@link #stale}, for data that {@linkplain Freshness#isPartial is partial}. */
+  public Freshness partial(long sinceNanos, String reason) {
+    return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, true);
+  }
+
+  /** Returns whether the given freshness has this cause. */
+  public boolean explains(Freshness freshness) {
+    return freshness instanceof NotCurrent notCurrent && notCurrent.cause == this;
+  }
+
+  private record NotCurrent(
+      Cause cause, Freshness.State state, String reason, long sinceNanos, boolean isPartial)
+      implements Freshness {
+
+    @Override
+    public Duration ageAt(long nowNanos) {
+      return isStale() ? Duration.ofNanos(nowNanos - sinceNanos) : Duration.ZERO;
+    }
+
+    @Override
+    public Freshness and(Freshness other) {
+      return other instanceof NotCurrent second && second.isWorseThan(this) ? other : this;
+    }
+
+    private boolean isWorseThan(NotCurrent other) {
+      int order = state.compareTo(other.state);
+      if (order == 0) {
+        order = Boolean.compare(other.isPartial, isPartial);
+      }
+      return order > 0 || (order == 0 && sinceNanos - other.sinceNanos < 0);
+    }
+
+    @Override
+    public String toString() {
+      return (isStale() ? "stale: " : "unknown: ") + reason;
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.paceline.catalog.source;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Failover;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Supplies the services of the local datacenter to a {@code CatalogFront}. A source publishes
+ * snapshots, and is told which services are in use. It has no watches, and makes no caller wait.
+ *
+ * <p>No method has a default, so a source that wraps another cannot forget to forward one (ADR
+ * 119). Implementations are thread-safe, and no method blocks.
+ */
+public interface CatalogSource extends AutoCloseable {
+  /** In place of a service's name: all services and nodes. */
+  String ALL = "*";
+
+  /** Returns the current state, without taking a lock. It can still be read after the close. */
+  CatalogSnapshot snapshot();
+
+  /** Notifies the listener of each later change of the snapshot, or of a pending answer. */
+  Subscription subscribe(SourceListener listener);
+
+  /**
+   * Records that a service, or {@link #ALL}, is in use. A source that loads on demand starts to
+   * load it, and keeps it until it is idle. Every lookup calls this method, so it must neither lock
+   * nor allocate for a service that the snapshot already has.
+   *
+   * @return whether an answer is pending, so that a short wait is worthwhile
+   */
+  boolean request(String service);
+
+  /** Keeps a service, or {@link #ALL}, in the snapshots until the subscription is closed. */
+  Subscription retain(String service);
+
+  /**
+   * Completes when the snapshot shows what the local registry had published before the call. Never
+   * fails.
+   */
+  CompletableFuture<Void> caughtUp();
+
+  /** Returns whether instances of linked datacenters may stand in for those of a service. */
+  Failover.Permission failover(String service);
+
+  /** Returns the lookups that Consul's servers answer, if this source shows Consul's catalog. */
+  Optional<ForwardedLookups> forwardedLookups();
+
+  /**
+   * Asks gossip to probe the member of an instance now, because a call to it could not connect or
+   * timed out. Only a failed probe makes the member suspect. Requests are coalesced and start about
+   * one probe per second. Nothing happens if the instance's node is not a gossip peer.
+   */
+  void requestProbe(ServiceEntry entry);
+
+  /** Stops this source, but not the sources that it reads. Idempotent. */
+  @Override
+  void close();
+}

@@ -1,0 +1,65 @@
+package io.paceline.catalog.source;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.Subscription;
+import java.util.List;
+
+/**
+ * Supplies the services that this member imports from linked datacenters, as a {@link
+ * CatalogSource} supplies the local ones. Implementations are thread-safe, and no method blocks.
+ */
+public interface RemoteCatalogs {
+  /** For a process without gossip, which cannot be linked. */
+  RemoteCatalogs NONE =
+      new RemoteCatalogs() {
+        @Override
+        public List<RemoteDatacenter> datacenters() {
+          return List.of();
+        }
+
+        @Override
+        public Freshness freshness() {
+          return Freshness.CURRENT;
+        }
+
+        @Override
+        public Subscription subscribe(Runnable onChange) {
+          return () -> {};
+        }
+
+        @Override
+        public boolean request(String service) {
+          return false;
+        }
+
+        @Override
+        public Subscription retain(String service) {
+          return () -> {};
+        }
+      };
+
+  /**
+   * Returns the linked datacenters in failover order. It is one volatile read, which returns the
+   * same object until something changes.
+   */
+  List<RemoteDatacenter> datacenters();
+
+  /** Returns whether {@link #datacenters} is complete. Read it before the list. */
+  Freshness freshness();
+
+  /** Runs a listener, which must not block, after each later change of these two values. */
+  Subscription subscribe(Runnable onChange);
+
+  /**
+   * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, old ones
+   * without instances are evicted. {@link CatalogSource#ALL} lasts for ten minutes after the last
+   * call. An invalid name is ignored.
+   *
+   * @return whether the response of a reachable datacenter is pending
+   */
+  boolean request(String service);
+
+  /** Imports a service, or {@link CatalogSource#ALL}, until the subscription is closed. */
+  Subscription retain(String service);
+}

@@ -1,0 +1,20 @@
+package io.paceline.catalog.source;
+
+import io.paceline.concurrent.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A subscriber of a {@link CatalogSource}. The source calls both functions on its own threads, so
+ * they must not block.
+ *
+ * @param onChange runs after a change
+ * @param delivered completes when the application's listeners behind this subscriber have received
+ *     the changes so far. A member acknowledges a peer's drain only then (ADR 98)
+ */
+public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
+  /** Returns a subscriber that an acknowledgement does not wait for. */
+  public static SourceListener of(Runnable onChange) {
+    return new SourceListener(onChange, () -> Futures.DONE);
+  }
+}

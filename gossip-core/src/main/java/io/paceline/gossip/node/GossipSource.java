@@ -1,0 +1,96 @@
+package io.paceline.gossip.node;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.SourceListener;
+import io.paceline.concurrent.Futures;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.transport.NettyDriver;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The catalog that gossip replicates. It has every service of the datacenter, so it loads nothing
+ * on demand. An answer is pending only while the member joins or catches up.
+ */
+public final class GossipSource implements CatalogSource {
+  private final MemorySource published;
+  private final NettyDriver driver;
+
+  /** The members whose request waits for the engine's thread, so that its queue stays short. */
+  private final Set<String> probesRequested = ConcurrentHashMap.newKeySet();
+
+  GossipSource(MemorySource published, NettyDriver driver) {
+    this.published = published;
+    this.driver = driver;
+  }
+
+  /** The test kit reaches a node's sockets and threads here, which keeps them out of the API. */
+  public NettyDriver driver() {
+    return driver;
+  }
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return published.snapshot();
+  }
+
+  @Override
+  public Subscription subscribe(SourceListener listener) {
+    return published.subscribe(listener);
+  }
+
+  @Override
+  public boolean request(String service) {
+    CatalogSnapshot snapshot = snapshot();
+    return Cause.LOADING.explains(snapshot.freshness()) && snapshot.service(service).isEmpty();
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    return () -> {};
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    return Futures
+        .DONE; // a change of the registry completes only after the engine has published it
+  }
+
+  @Override
+  public Failover.Permission failover(String service) {
+    return Failover.Permission.ALLOWED;
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    String member = entry.node().name();
+    boolean isHere =
+        snapshot()
+            .node(member)
+            .filter(node -> node.datacenter().equals(entry.node().datacenter()))
+            .isPresent();
+    if (isHere && probesRequested.add(member)) {
+      driver
+          .commands(List.of(new Command.Probe(member)))
+          .whenComplete((done, closed) -> probesRequested.remove(member));
+    }
+  }
+
+  @Override
+  public void close() {} // the node stops the engine
+}

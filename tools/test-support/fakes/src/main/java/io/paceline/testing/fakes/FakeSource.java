@@ -1,0 +1,161 @@
+package io.paceline.testing.fakes;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.catalog.source.SourceListener;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * A source that shows what the test puts there, behind the production {@link CatalogFront}. It
+ * detects no failure, and records the requests for probes. Thread-safe.
+ */
+public final class FakeSource implements CatalogSource {
+  /** A load waits until the test ends it, however slow the machine is. */
+  static final Duration MAX_WAIT = Duration.ofMinutes(10);
+
+  private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final MemorySource published = new MemorySource();
+  private final Set<String> probed = ConcurrentHashMap.newKeySet();
+  private final CatalogFront front =
+      CatalogFront.open(this, RemoteCatalogs.NONE, UnaryOperator.identity(), MAX_WAIT);
+
+  private volatile boolean pending;
+  private volatile boolean requested;
+
+  /** Returns the catalog that shows this source. */
+  public CatalogFront front() {
+    return front;
+  }
+
+  /** Adds or replaces a node in the datacenter dc1. */
+  public FakeSource node(String name, String address, Map<String, String> meta) {
+    return node(NodeEntry.builder(name, address, "dc1").meta(meta).build());
+  }
+
+  /** Adds or replaces a node. */
+  public synchronized FakeSource node(NodeEntry node) {
+    builder.putNode(node);
+    return publish();
+  }
+
+  /** Adds or replaces an instance, on a node that was added before. */
+  public FakeSource instance(ServiceInstance.Builder instance) {
+    return instance(instance.build());
+  }
+
+  /** Adds or replaces an instance, on a node that was added before. */
+  public FakeSource instance(ServiceInstance instance) {
+    return instance(instance.toBuilder(), Suspicion.NONE);
+  }
+
+  /** Adds or replaces an instance that is under the given suspicion. */
+  public synchronized FakeSource instance(ServiceInstance.Builder draft, Suspicion suspicion) {
+    ServiceInstance instance = draft.build();
+    NodeEntry node = builder.node(instance.node().orElseThrow()).orElseThrow();
+    builder.put(ServiceEntry.of(instance, node, suspicion));
+    return publish();
+  }
+
+  /** Adds or replaces an instance, together with its node at 127.0.0.1. */
+  public synchronized FakeSource put(String node, ServiceInstance instance) {
+    NodeEntry entry = NodeEntry.builder(node, "127.0.0.1", "dc1").build();
+    builder.putNode(entry);
+    builder.put(ServiceEntry.of(instance, entry));
+    return publish();
+  }
+
+  /** Removes an instance. */
+  public synchronized FakeSource remove(ServiceInstance instance) {
+    builder.remove(instance.service(), instance.node().orElseThrow(), instance.id());
+    return publish();
+  }
+
+  /** Sets the freshness of the whole catalog. */
+  public synchronized FakeSource freshness(Freshness value) {
+    builder.freshness(value);
+    return publish();
+  }
+
+  /** Sets whether answers are pending, which makes every load wait. */
+  public void pending(boolean value) {
+    pending = value;
+    published.notifyListeners();
+  }
+
+  /** Returns whether any service has been looked up or loaded. */
+  public boolean wasRequested() {
+    return requested;
+  }
+
+  /** Returns the nodes for which a probe was requested. */
+  public Set<String> probed() {
+    return Set.copyOf(probed);
+  }
+
+  private FakeSource publish() {
+    published.publish(builder.snapshot());
+    return this;
+  }
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return published.snapshot();
+  }
+
+  @Override
+  public Subscription subscribe(SourceListener listener) {
+    return published.subscribe(listener);
+  }
+
+  @Override
+  public boolean request(String service) {
+    requested = true;
+    return pending;
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    return published.retain(service);
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    return published.caughtUp();
+  }
+
+  @Override
+  public Failover.Permission failover(String service) {
+    return published.failover(service);
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return published.forwardedLookups();
+  }
+
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    probed.add(entry.node().name());
+  }
+
+  @Override
+  public void close() {}
+}

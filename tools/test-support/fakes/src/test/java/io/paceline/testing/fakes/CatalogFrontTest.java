@@ -1,0 +1,136 @@
+package io.paceline.testing.fakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.RemoteCatalogs;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules that the front adds to every source. */
+final class CatalogFrontTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final FakeSource source = new FakeSource();
+  private final CatalogFront catalog = source.front();
+
+  @ParameterizedTest
+  @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class, RemoteCatalogs.class})
+  void an_implementation_cannot_omit_a_method(Class<?> type) {
+    assertThat(type.getMethods()).noneMatch(Method::isDefault);
+  }
+
+  @Test
+  void a_catalog_that_paceline_has_not_created_is_rejected() {
+    ServiceCatalog wrapper =
+        (ServiceCatalog)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ServiceCatalog.class},
+                (proxy, method, arguments) -> method.invoke(catalog, arguments));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ServiceChooser.builder(wrapper, "web").build())
+        .withMessageContaining("that Paceline has created");
+  }
+
+  @Test
+  void load_waits_only_while_an_answer_is_pending() {
+    assertThat(catalog.load("web")).isDone();
+    source.pending(true);
+    CompletableFuture<Void> loaded = catalog.load("web");
+    assertThat(loaded).isNotDone();
+
+    source.pending(false);
+    assertThat(loaded).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void load_gives_up_on_an_answer_that_stays_pending() {
+    source.pending(true);
+
+    assertThat(CatalogFront.open(source).load("web")).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void a_cancelled_load_does_not_end_the_wait_of_another_caller() {
+    source.pending(true);
+    CompletableFuture<Void> patient = catalog.load("web");
+    catalog.load("WEB").cancel(false);
+    assertThat(patient).isNotDone();
+
+    source.pending(false);
+    assertThat(patient).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void the_number_of_awaited_names_is_limited() {
+    source.pending(true);
+    List<CompletableFuture<Void>> loads = new ArrayList<>();
+    for (int i = 0; i < 32_768; i++) {
+      loads.add(catalog.load("random" + i));
+    }
+    assertThat(loads).noneMatch(CompletableFuture::isDone);
+    assertThat(catalog.load("one-too-many")).isDone();
+    loads.forEach(load -> load.cancel(false));
+    catalog.close();
+  }
+
+  @Test
+  void closing_ends_the_waits_and_the_derived_catalogs() {
+    CatalogFront derived = catalog.withSource(new FakeSource());
+    source.pending(true);
+    CompletableFuture<Void> loaded = catalog.load("web");
+
+    catalog.close();
+
+    assertThat(loaded).succeedsWithin(TIMEOUT);
+    assertThatIllegalStateException().isThrownBy(() -> derived.lookup("web"));
+  }
+
+  @Test
+  void a_request_reaches_only_the_datacenters_of_its_scope() {
+    FakeDatacenters world = new FakeDatacenters();
+    world.put("dc2", ServiceInstance.builder("db").port(80));
+    CatalogFront linked = world.over(source);
+
+    assertThat(linked.load(CatalogSource.ALL, Scope.LINKED)).isDone();
+    assertThat(source.wasRequested()).isFalse();
+    assertThat(linked.load("web", Scope.LOCAL)).isDone();
+    assertThat(source.wasRequested()).isTrue();
+    assertThat(world.imported).containsExactly(CatalogSource.ALL);
+  }
+
+  @Test
+  void an_executor_that_throws_does_not_fail_the_source() {
+    List<Runnable> tasks = new ArrayList<>();
+    catalog.watchAll(
+        snapshot -> {},
+        task -> {
+          tasks.add(task);
+          if (tasks.size() > 1) {
+            throw new IllegalStateException("the application has stopped");
+          }
+        });
+    tasks.get(0).run();
+
+    source.put("n", ServiceInstance.builder("web").port(80).build());
+
+    assertThat(tasks).hasSize(2);
+    assertThat(catalog.lookup("web").entries()).hasSize(1);
+  }
+}
