@@ -38,4 +38,6 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.reap to
       io.paceline;
+  exports io.paceline.consul.sync to
+      io.paceline;
 }

@@ -107,7 +107,8 @@ public final class AgentlessRegistration implements AutoCloseable {
     return config.node();
   }
 
-  RegistrationConfig config() {
+  /** Returns the settings that this registration was started with. */
+  public RegistrationConfig config() {
     return config;
   }
 
@@ -173,8 +174,11 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
   }
 
-  /** Completes when no registration or deregistration is pending; fails if one of them fails. */
-  synchronized CompletableFuture<Void> written() {
+  /**
+   * Returns a future that completes when no registration or deregistration is pending. It fails if
+   * one of them fails.
+   */
+  public synchronized CompletableFuture<Void> written() {
     return waiters.isEmpty()
         ? Futures.DONE
         : CompletableFuture.allOf(

@@ -3,7 +3,7 @@ package io.paceline.settings;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.merge.SharedServices;
 
 /**
  * How a member uses Consul's servers.

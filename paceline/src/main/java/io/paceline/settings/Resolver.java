@@ -2,13 +2,13 @@ package io.paceline.settings;
 
 import static io.paceline.settings.Customizations.apply;
 
-import io.paceline.consul.RegistrySync;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.merge.SharedServices;
+import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.config.MdnsConfig;

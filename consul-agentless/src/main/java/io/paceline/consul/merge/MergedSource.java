@@ -28,7 +28,6 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.NameList;

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.paceline.consul;
+package io.paceline.consul.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.merge;
 
 import io.paceline.validation.Names;
 import java.util.List;

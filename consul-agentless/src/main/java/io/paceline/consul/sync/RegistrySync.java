@@ -1,4 +1,4 @@
-package io.paceline.consul;
+package io.paceline.consul.sync;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
@@ -13,6 +13,7 @@ import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.merge.Tasks;
