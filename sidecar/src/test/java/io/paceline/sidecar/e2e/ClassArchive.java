@@ -28,7 +28,7 @@ final class ClassArchive {
               PacelineJar.path(), "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable");
       try (RunningAgent agent = RunningAgent.start(program, directory, "recorded")) {
         new CatalogCalls().register(agent, "web", 80);
-        InProcessCommand.run(agent, "leave");
+        agent.cli("leave");
         agent.awaitEnd();
         assertThat(archive).as("written when the agent ends; its log: %s", agent.log()).exists();
       }

@@ -134,7 +134,7 @@ class CliErrorsIT {
   @Test
   void refusal_of_the_agent_is_6_with_its_reason() {
     try (RunningAgent agent = RunningAgent.start(directory, "a")) {
-      assertFailure(agent.cli("deregister", "none"), 6, "Unknown service ID \"none\"");
+      assertFailure(agent.cliProcess("deregister", "none"), 6, "Unknown service ID \"none\"");
       assertFailure(agent.cli("register", "--name", "x", "--port", "99999"), 6, "port (99999)");
       assertFailure(
           agent.cli("register", "--name", "x", "--port", "1", "--attr", "=x"), 6, "RFC 6763");

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -32,7 +31,7 @@ import org.xbill.DNS.Type;
 
 /**
  * Agents from the packaged jar, used as their users use them: two that all tests share, and a third
- * of each test's own.
+ * for each test that stops one.
  */
 class ClusterIT {
   private static final int ALIVE = 1; // Serf's numbers
@@ -48,7 +47,7 @@ class ClusterIT {
   @BeforeAll
   static void start() {
     a = RunningAgent.start(directory, "a");
-    c = RunningAgent.start(directory, "c", "--join", a.gossip()).awaitReady();
+    c = RunningAgent.start(directory, "c", "--tag", "role=db", "--join", a.gossip()).awaitReady();
   }
 
   @AfterAll
@@ -62,17 +61,14 @@ class ClusterIT {
   void letThirdLeave() {
     if (third != null) {
       try (RunningAgent leaving = third) {
-        InProcessCommand.run(leaving, "leave"); // it may have left already
+        leaving.cli("leave"); // it may have left already
       }
     }
   }
 
   /** A third agent that the two others know. */
-  private RunningAgent third(String name, String... options) {
-    String[] all = Arrays.copyOf(options, options.length + 2);
-    all[options.length] = "--join";
-    all[options.length + 1] = a.gossip();
-    RunningAgent agent = RunningAgent.start(directory, name, all).awaitReady();
+  private RunningAgent third(String name) {
+    RunningAgent agent = RunningAgent.start(directory, name, "--join", a.gossip()).awaitReady();
     third = agent;
     for (RunningAgent shared : List.of(a, c)) {
       eventually(() -> status(shared, name) == ALIVE);
@@ -82,9 +78,8 @@ class ClusterIT {
 
   @Test
   void service_is_registered_at_one_agent_and_resolved_at_another() {
-    RunningAgent b = third("b");
     Result registered =
-        b.cli(
+        c.cliProcess(
             "register",
             "--name",
             "web",
@@ -103,16 +98,16 @@ class ClusterIT {
 
     eventually(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
     assertThat(UDP.answer(a, "_web._tcp.service.consul", Type.SRV))
-        .containsExactly("1 1 8080 b.node.dc1.consul.");
+        .containsExactly("1 1 8080 c.node.dc1.consul.");
     assertThat(TCP.answer(a, "_web._tcp.service.consul", Type.SRV))
-        .containsExactly("1 1 8080 b.node.dc1.consul.");
+        .containsExactly("1 1 8080 c.node.dc1.consul.");
     assertThat(UDP.answer(a, "web.service.consul", Type.A)).containsExactly("127.0.0.1");
     assertThat(UDP.answer(a, "v1.web.service.consul", Type.A)).containsExactly("127.0.0.1");
     assertThat(UDP.query(a, "_web._tcp.service.consul", Type.SRV).getSection(Section.ADDITIONAL))
         .extracting(record -> record.getName() + " " + record.rdataToString())
-        .contains("b.node.dc1.consul. 127.0.0.1");
+        .contains("c.node.dc1.consul. 127.0.0.1");
 
-    Result deregistered = b.cli("deregister", "web-1");
+    Result deregistered = c.cli("deregister", "web-1");
     assertThat(deregistered.out()).isEqualTo("deregistered web-1\n");
     eventually(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
   }
@@ -139,24 +134,22 @@ class ClusterIT {
 
   @Test
   void services_are_shown_as_text_and_json() {
-    RunningAgent b = third("shown");
-    b.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
-    eventually(() -> c.cli("services").out().contains("api"));
-    assertThat(c.cli("services").out())
+    c.cli("register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
+    eventually(() -> a.cli("services").out().contains("api"));
+    assertThat(a.cli("services").out())
         .containsPattern("SERVICE +ID +NODE +ADDRESS +STATUS +TAGS +ATTRIBUTES\n")
-        .containsPattern("api +x +shown +127.0.0.1:1 +passing +v1 +k=v\n");
-    assertThat(json(c.cli("services", "--json", "another"))).isEmpty();
+        .containsPattern("api +x +c +127.0.0.1:1 +passing +v1 +k=v\n");
+    assertThat(json(a.cli("services", "--json", "another"))).isEmpty();
     JsonObject instance =
-        json(c.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();
-    assertThat(instance.get("Node").getAsString()).isEqualTo("shown");
+        json(a.cli("services", "--json", "another", "api")).get(0).getAsJsonObject();
+    assertThat(instance.get("Node").getAsString()).isEqualTo("c");
     assertThat(instance.getAsJsonObject("Attributes").get("k").getAsString()).isEqualTo("v");
-    b.cli("deregister", "x");
+    c.cli("deregister", "x");
   }
 
   @Test
   void instance_is_browsed_as_rfc_6763_says() {
-    RunningAgent b = third("browsed");
-    b.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
+    c.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
     eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
     assertThat(UDP.answer(a, "_services._dns-sd._udp.dnssd.consul", Type.PTR))
         .contains("_site._tcp.dnssd.consul.");
@@ -171,11 +164,10 @@ class ClusterIT {
 
   @Test
   void members_are_shown_as_text_and_json() {
-    RunningAgent b = third("tagged", "--tag", "role=db");
     assertThat(a.cli("members").out())
         .containsPattern("NAME +ADDRESS +STATUS +TAGS\n")
-        .containsPattern("tagged +" + b.gossip() + " +alive +.*role=db.*\n");
-    JsonObject tagged = member(a, "tagged").orElseThrow();
+        .containsPattern("(?m)^c +" + c.gossip() + " +alive +.*role=db.*\n");
+    JsonObject tagged = member(a, "c").orElseThrow();
     assertThat(tagged.getAsJsonObject("Tags").get("role").getAsString()).isEqualTo("db");
   }
 
@@ -222,7 +214,7 @@ class ClusterIT {
   }
 
   private static Optional<JsonObject> member(RunningAgent agent, String name) {
-    return json(InProcessCommand.run(agent, "members", "--json")).asList().stream()
+    return json(agent.cli("members", "--json")).asList().stream()
         .map(JsonElement::getAsJsonObject)
         .filter(m -> m.get("Name").getAsString().equals(name))
         .findFirst();

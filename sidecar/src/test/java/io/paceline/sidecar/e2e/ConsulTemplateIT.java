@@ -34,7 +34,7 @@ class ConsulTemplateIT {
         awaitText(servers, "server web-1 10.0.0.7:80 v2\n");
         register(agent, "db", "db-1");
         awaitText(servers, "server db-1 10.0.0.7:80 v2\nserver web-1 10.0.0.7:80 v2\n");
-        InProcessCommand.run(agent, "deregister", "web-1");
+        agent.cli("deregister", "web-1");
         awaitText(servers, "server db-1 10.0.0.7:80 v2\n");
       } finally {
         program.destroyForcibly();
@@ -43,8 +43,7 @@ class ConsulTemplateIT {
   }
 
   private static void register(RunningAgent agent, String name, String id) {
-    InProcessCommand.run(
-        agent,
+    agent.cli(
         "register",
         "--name",
         name,

@@ -93,7 +93,7 @@ class DatacenterGuideIT {
   }
 
   private static String cli(RunningAgent agent, String command) {
-    return InProcessCommand.run(agent, words(command.replace("paceline ", ""))).out();
+    return agent.cli(words(command.replace("paceline ", ""))).out();
   }
 
   /** Splits a command without quotes, whose lines may be continued by a backslash. */

@@ -40,8 +40,8 @@ class DatacentersIT {
     RunningAgent gateway = gateway(ca, "gateway", "dc1", "--wan-join", far.wan());
     RunningAgent member = start("member", "dc1", List.of("--join", gateway.gossip())).awaitReady();
     api.register(member, "web", 1);
-    InProcessCommand.run(far, "register", "--name", "private", "--port", "4");
-    InProcessCommand.run(far, "register", "--name", "mail", "--port", "3", "--wan-export");
+    far.cli("register", "--name", "private", "--port", "4");
+    far.cli("register", "--name", "mail", "--port", "3", "--wan-export");
     api.register(far, "web", 2);
 
     awaitSrv(member, "web.service.dc2", "2 1 2 far.node.dc2.consul.");
@@ -53,10 +53,10 @@ class DatacentersIT {
     await()
         .untilAsserted(
             () ->
-                assertThat(InProcessCommand.run(member, "services", "--dc", "dc2").out())
+                assertThat(member.cli("services", "--dc", "dc2").out())
                     .contains("web", "mail")
                     .doesNotContain("private"));
-    assertThat(InProcessCommand.run(gateway, "datacenters").out())
+    assertThat(gateway.cli("datacenters").out())
         .containsPattern("dc1 +local +2 +gateway")
         .containsPattern("dc2 +linked +1 +far +\\d+ ms")
         .containsPattern("far +dc2 +\\d+ ms +[1-9]\\d* B");

@@ -32,8 +32,7 @@ class FirstStepsIT {
   void agent_without_seeds_logs_how_to_join_it() {
     assertThat(agent.log()).contains("'paceline join " + agent.gossip() + "'");
     try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
-      assertThat(InProcessCommand.run(second, "join", agent.gossip()).out())
-          .contains("joined through");
+      assertThat(second.cli("join", agent.gossip()).out()).contains("joined through");
       await().until(() -> run("members").out().contains("second"));
     }
   }
@@ -86,7 +85,7 @@ class FirstStepsIT {
   }
 
   private static Result run(String... words) {
-    Result result = InProcessCommand.run(agent, words);
+    Result result = agent.cli(words);
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result;
   }

@@ -6,8 +6,6 @@ import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -17,9 +15,7 @@ import java.util.List;
 final class InProcessCommand {
   private InProcessCommand() {}
 
-  static synchronized Result run(RunningAgent agent, String... words) {
-    List<String> all = new ArrayList<>(Arrays.asList(words));
-    all.addAll(List.of("--http-addr", agent.http()));
+  static synchronized Result run(List<String> words) {
     PrintStream out = System.out;
     PrintStream err = System.err;
     ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
@@ -27,7 +23,7 @@ final class InProcessCommand {
     System.setOut(new PrintStream(outBytes, true, UTF_8));
     System.setErr(new PrintStream(errBytes, true, UTF_8));
     try {
-      int exitCode = PacelineCommand.run(all);
+      int exitCode = PacelineCommand.run(words);
       return new Result(
           exitCode,
           PacelineJar.text(outBytes.toByteArray()),

@@ -58,7 +58,7 @@ class OperatorIT {
 
   @Test
   void event_is_seen_by_all() throws Exception {
-    assertThat(succeed(a.cli("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
+    assertThat(succeed(a.cliProcess("event", "deploy", "v2"))).isEqualTo("sent deploy\n");
     eventually(() -> get(b, "/v1/event/list?name=deploy").body().contains("\"Payload\":\"djI=\""));
     HttpResponse<String> list = get(b, "/v1/event/list");
     String index = list.headers().firstValue("X-Consul-Index").orElseThrow();
@@ -70,25 +70,24 @@ class OperatorIT {
 
   @Test
   void changes_are_watched_as_they_happen() throws Exception {
-    succeed(InProcessCommand.run(b, "register", "--name", "seen", "--id", "s0", "--port", "79"));
+    succeed(b.cli("register", "--name", "seen", "--id", "s0", "--port", "79"));
     try (FollowingCommand text = follow("watch", "services", "seen");
         FollowingCommand programs = follow("watch", "members", "--json")) {
       eventually(() -> text.out().matches("(?s)TIME .* s0 +b +127.0.0.1:79 +passing\n"));
       eventually(() -> programs.out().contains("{\"Event\":\"ready\",\"Data\":{}}\n"));
       assertThat(programs.out().lines())
           .anyMatch(line -> line.startsWith("{\"Event\":\"member\",\"Data\":{\"Name\":\"b\""));
-      succeed(InProcessCommand.run(b, "register", "--name", "seen", "--id", "s1", "--port", "80"));
-      succeed(InProcessCommand.run(b, "register", "--name", "unseen", "--port", "81"));
+      succeed(b.cli("register", "--name", "seen", "--id", "s1", "--port", "80"));
+      succeed(b.cli("register", "--name", "unseen", "--port", "81"));
       eventually(() -> text.out().matches("(?s).* new +s1 +b +127.0.0.1:80 +passing\n.*"));
-      succeed(InProcessCommand.run(b, "deregister", "s0"));
-      succeed(InProcessCommand.run(b, "deregister", "s1"));
-      succeed(InProcessCommand.run(b, "deregister", "unseen"));
+      succeed(b.cli("deregister", "s0"));
+      succeed(b.cli("deregister", "s1"));
+      succeed(b.cli("deregister", "unseen"));
       eventually(() -> text.out().matches("(?s).* gone +s1 +b\n.*"));
       assertThat(text.out()).doesNotContain("unseen");
     }
-    assertThat(InProcessCommand.run(a, "watch", "zork").err())
-        .contains("rejected the request (400)", "zork");
-    assertThat(InProcessCommand.run(a, "watch", "members", "web").exitCode()).isEqualTo(2);
+    assertThat(a.cli("watch", "zork").err()).contains("rejected the request (400)", "zork");
+    assertThat(a.cli("watch", "members", "web").exitCode()).isEqualTo(2);
   }
 
   @Test
@@ -99,15 +98,14 @@ class OperatorIT {
       eventually( // once both follow
           () -> {
             String tag = "times=" + times.incrementAndGet();
-            succeed(InProcessCommand.run(b, "tags", "--set", tag));
+            succeed(b.cli("tags", "--set", tag));
             return text.out().contains(" [INFO] MemberLog member-update: b ")
                 && programs.out().contains("\"@message\":\"member-update: b ");
           });
       assertThat(programs.out().lines())
           .allSatisfy(line -> assertThat(JsonParser.parseString(line).isJsonObject()).isTrue());
     }
-    assertThat(InProcessCommand.run(a, "monitor", "--log-level", "zork").err())
-        .contains("Unknown log level: zork");
+    assertThat(a.cli("monitor", "--log-level", "zork").err()).contains("Unknown log level: zork");
   }
 
   private static FollowingCommand follow(String... words) throws IOException {
@@ -116,32 +114,31 @@ class OperatorIT {
 
   @Test
   void round_trip_is_estimated() throws Exception {
-    assertThat(succeed(InProcessCommand.run(a, "rtt", "a", "b"))).matches("\\d+\\.\\d{3} ms\n");
+    assertThat(succeed(a.cli("rtt", "a", "b"))).matches("\\d+\\.\\d{3} ms\n");
     assertThat(get(a, "/v1/coordinate/nodes").body())
         .contains("\"Node\":\"a\"", "\"Node\":\"b\"", "\"Vec\":[", "\"Height\":");
-    Result unknown = InProcessCommand.run(a, "rtt", "zork");
+    Result unknown = a.cli("rtt", "zork");
     assertThat(unknown.exitCode()).isEqualTo(6);
     assertThat(unknown.err()).contains("no member is named \"zork\"");
   }
 
   @Test
   void query_is_acknowledged_by_the_targeted_members() {
-    String all = succeed(InProcessCommand.run(a, "query", "uptime", "--timeout", "3s"));
+    String all = succeed(a.cli("query", "uptime", "--timeout", "3s"));
     assertThat(all).contains("acknowledged by 2 members");
-    String one =
-        succeed(InProcessCommand.run(a, "query", "uptime", "--node", "b", "--timeout", "2s"));
+    String one = succeed(a.cli("query", "uptime", "--node", "b", "--timeout", "2s"));
     assertThat(one).contains("acknowledged by 1 member;");
   }
 
   @Test
   void tags_change_while_the_agent_runs() throws Exception {
-    succeed(InProcessCommand.run(b, "tags", "--set", "role=db", "--set", "gone=1"));
+    succeed(b.cli("tags", "--set", "role=db", "--set", "gone=1"));
     eventually(() -> members(a).contains("\"role\":\"db\""));
-    succeed(InProcessCommand.run(b, "tags", "--delete", "gone"));
+    succeed(b.cli("tags", "--delete", "gone"));
     eventually(() -> !members(a).contains("\"gone\""));
     assertThat(members(a)).contains("\"role\":\"db\"");
-    assertThat(InProcessCommand.run(b, "tags", "--set", "dc=other").exitCode()).isEqualTo(6);
-    assertThat(InProcessCommand.run(b, "tags").exitCode()).isEqualTo(2);
+    assertThat(b.cli("tags", "--set", "dc=other").exitCode()).isEqualTo(6);
+    assertThat(b.cli("tags").exitCode()).isEqualTo(2);
   }
 
   @Test
@@ -150,23 +147,22 @@ class OperatorIT {
     String next = secret("next", NEXT + "\n").toString();
     String old = directory.resolve("keys").toString(); // the file that --key-file names
     for (String[] step : new String[][] {{"install", next}, {"use", next}, {"remove", old}}) {
-      assertThat(succeed(InProcessCommand.run(a, "keys", step[0], step[1])))
-          .startsWith("done: " + step[0] + " key ");
+      assertThat(succeed(a.cli("keys", step[0], step[1]))).startsWith("done: " + step[0] + " key ");
     }
     assertThat(b.log()).containsPattern("gossip key in use: [0-9a-f]{12} \\(changed by a key");
-    String list = succeed(InProcessCommand.run(b, "keys", "list"));
+    String list = succeed(b.cli("keys", "list"));
     assertThat(list).containsPattern("KEY +MEMBERS +ENCRYPTING\n[0-9a-f]{12} +2 of 2 +2\n");
     assertThat(list).doesNotContain(NEXT);
-    assertThat(succeed(InProcessCommand.run(b, "keys", "list", "--json"))).doesNotContain(NEXT);
-    assertThat(succeed(InProcessCommand.run(b, "keys", "list", "--reveal"))).contains(NEXT);
+    assertThat(succeed(b.cli("keys", "list", "--json"))).doesNotContain(NEXT);
+    assertThat(succeed(b.cli("keys", "list", "--reveal"))).contains(NEXT);
     assertThat(b.log())
         .containsPattern("token \\(owner\\) at 127.0.0.1:\\d+: GET .*revealed the keys");
     assertThat(get(b, "/v1/operator/keyring").statusCode()).isEqualTo(403);
-    assertThat(InProcessCommand.run(a, "keys", "remove", next).err())
+    assertThat(a.cli("keys", "remove", next).err())
         .contains("rejected the request (500)")
         .doesNotContain(NEXT);
     for (String[] step : new String[][] {{"install", old}, {"use", old}, {"remove", next}}) {
-      succeed(InProcessCommand.run(a, "keys", step[0], step[1]));
+      succeed(a.cli("keys", step[0], step[1]));
     }
   }
 
@@ -178,7 +174,7 @@ class OperatorIT {
             .header("Origin", "http://example.org")
             .POST(HttpRequest.BodyPublishers.ofString("{\"Key\":\"" + NEXT + "\"}"));
     assertThat(HTTP.send(post.build(), BodyHandlers.ofString()).body()).contains("web pages");
-    assertThat(succeed(InProcessCommand.run(a, "keys", "list", "--reveal"))).doesNotContain(NEXT);
+    assertThat(succeed(a.cli("keys", "list", "--reveal"))).doesNotContain(NEXT);
   }
 
   @Test
@@ -195,16 +191,15 @@ class OperatorIT {
       eventually(() -> status(a, "c") == 1 && status(b, "c") == 1);
       c.kill();
     }
-    eventually(() -> InProcessCommand.run(a, "members").out().matches("(?s).*\nc +\\S+ +failed.*"));
-    assertThat(succeed(InProcessCommand.run(a, "why", "c")))
+    eventually(() -> a.cli("members").out().matches("(?s).*\nc +\\S+ +failed.*"));
+    assertThat(succeed(a.cli("why", "c")))
         .containsPattern("TIME +WHAT +INCARNATION +BY +DETAIL\n")
         .contains("suspected", "declared dead");
-    assertThat(succeed(InProcessCommand.run(a, "force-leave", "c")))
-        .isEqualTo("marked c as left\n");
-    eventually(() -> InProcessCommand.run(b, "members").out().matches("(?s).*\nc +\\S+ +left.*"));
-    succeed(InProcessCommand.run(a, "force-leave", "--prune", "c"));
-    eventually(() -> !InProcessCommand.run(b, "members").out().contains("\nc "));
-    assertThat(InProcessCommand.run(a, "force-leave", "c").exitCode()).isEqualTo(6);
+    assertThat(succeed(a.cli("force-leave", "c"))).isEqualTo("marked c as left\n");
+    eventually(() -> b.cli("members").out().matches("(?s).*\nc +\\S+ +left.*"));
+    succeed(a.cli("force-leave", "--prune", "c"));
+    eventually(() -> !b.cli("members").out().contains("\nc "));
+    assertThat(a.cli("force-leave", "c").exitCode()).isEqualTo(6);
   }
 
   @Test

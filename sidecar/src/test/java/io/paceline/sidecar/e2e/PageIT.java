@@ -34,7 +34,7 @@ class PageIT {
   static void start() {
     browser = new HeadlessBrowser(directory);
     agent = RunningAgent.start(directory, "a", "--dns-domain", "lab");
-    InProcessCommand.run(agent, "register", "--name", "web", "--id", "web-1", "--port", "8080");
+    agent.cli("register", "--name", "web", "--id", "web-1", "--port", "8080");
   }
 
   @AfterAll
@@ -59,7 +59,7 @@ class PageIT {
     browser.awaitText("h1", "All is well"::equals);
     try (RunningAgent b = RunningAgent.start(directory, "b", "--join", agent.gossip())) {
       browser.awaitText(".verdict .sums", text -> text.startsWith("2 members alive"));
-      InProcessCommand.run(b, "register", "--name", "web", "--id", "web-2", "--port", "8080");
+      b.cli("register", "--name", "web", "--id", "web-2", "--port", "8080");
       browser.go("#/services/web");
       browser.awaitText("main", text -> text.contains("web-2") && text.contains("2 of 2"));
       b.kill();
@@ -72,7 +72,7 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("declared dead"));
     browser.go("#/history");
     browser.awaitText("main", text -> text.contains("b joined") && text.contains("b failed"));
-    assertThat(InProcessCommand.run(agent, "force-leave", "--prune", "b").exitCode()).isZero();
+    assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
     browser.awaitText("h1", "All is well"::equals);
   }
@@ -116,31 +116,31 @@ class PageIT {
   void service_that_vanished_with_its_member_is_down_even_after_force_leave() {
     open("#/services");
     try (RunningAgent c = RunningAgent.start(directory, "c", "--join", agent.gossip())) {
-      InProcessCommand.run(c, "register", "--name", "mail", "--port", "25");
-      InProcessCommand.run(c, "register", "--name", "retired", "--port", "1");
+      c.cli("register", "--name", "mail", "--port", "25");
+      c.cli("register", "--name", "retired", "--port", "1");
       browser.awaitText("main", text -> text.contains("mail") && text.contains("retired"));
-      InProcessCommand.run(c, "deregister", "retired");
+      c.cli("deregister", "retired");
       browser.awaitText("main", text -> !text.contains("retired"));
       c.kill();
     }
     browser.awaitText("main", text -> text.contains("last seen on c"));
-    assertThat(InProcessCommand.run(agent, "force-leave", "--prune", "c").exitCode()).isZero();
+    assertThat(agent.cli("force-leave", "--prune", "c").exitCode()).isZero();
     open("#/");
     browser.awaitText("h1", "1 problem"::equals);
     assertThat(browser.text(".troubles")).startsWith("mail is down: last seen on c");
     assertThat(browser.count(".troubles time")).isOne();
 
-    InProcessCommand.run(agent, "register", "--name", "mail", "--port", "25");
+    agent.cli("register", "--name", "mail", "--port", "25");
     browser.awaitText("h1", "All is well"::equals);
-    InProcessCommand.run(agent, "deregister", "mail");
+    agent.cli("deregister", "mail");
   }
 
   @Test
   void history_sorts_member_events_and_user_events_together() {
     open("#/history");
-    InProcessCommand.run(agent, "event", "deploy");
+    agent.cli("event", "deploy");
     browser.awaitText(".timeline", text -> text.startsWith("event deploy"));
-    InProcessCommand.run(agent, "tags", "--set", "build=2");
+    agent.cli("tags", "--set", "build=2");
     browser.awaitText(".timeline", text -> text.startsWith("a changed its tags"));
     open("#/history");
     browser.awaitText(".timeline", text -> text.contains("a joined"));
@@ -177,12 +177,11 @@ class PageIT {
   @Promise("T9")
   void text_from_peers_is_never_markup() {
     String markup = "<img src=x onerror=alert(1)>";
-    InProcessCommand.run(
-        agent, "register", "--name", "evil", "--port", "1", "--tag", markup, "--tag", "a\u202eb");
+    agent.cli("register", "--name", "evil", "--port", "1", "--tag", markup, "--tag", "a\u202eb");
     open("#/services/evil");
     browser.awaitText("main", text -> text.contains(markup) && text.contains("a?b"));
     assertThat(browser.count("main img")).isZero();
-    InProcessCommand.run(agent, "deregister", "evil");
+    agent.cli("deregister", "evil");
   }
 
   @Test

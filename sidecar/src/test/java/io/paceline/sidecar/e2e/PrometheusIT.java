@@ -45,8 +45,8 @@ class PrometheusIT {
   void prometheus_finds_by_http_sd_and_consul_sd_and_scrapes() throws Exception {
     try (RunningAgent agent = RunningAgent.start(directory, "a")) {
       String port = agent.http().substring(agent.http().indexOf(':') + 1);
-      InProcessCommand.run(agent, "register", "--name", "agent", "--id", "a-1", "--port", port);
-      InProcessCommand.run(agent, "register", "--name", "other", "--port", port);
+      agent.cli("register", "--name", "agent", "--id", "a-1", "--port", port);
+      agent.cli("register", "--name", "other", "--port", port);
       Process prometheus = start(CONFIG.replace("AGENT", agent.http()));
       try {
         await()

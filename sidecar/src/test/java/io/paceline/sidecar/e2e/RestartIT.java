@@ -55,7 +55,7 @@ class RestartIT {
     String[] options = {"--data-dir", data, "--service-dir", files.toString()};
     try (RunningAgent agent = RunningAgent.start(directory, "a", options)) {
       eventually(() -> services(agent).contains("127.0.0.1:80 "));
-      InProcessCommand.run(agent, "register", "--name", "by-hand", "--port", "1");
+      agent.cli("register", "--name", "by-hand", "--port", "1");
       Files.writeString(api, "{\"service\": {\"name\": \"api\", \"port\": 81}}");
       eventually(() -> services(agent).contains("127.0.0.1:81 "));
 
@@ -63,7 +63,7 @@ class RestartIT {
       eventually(() -> agent.log().contains("web.yaml:1:22: unknown field \"prt\""));
       assertThat(services(agent)).contains("127.0.0.1:80 ").contains("by-hand");
 
-      InProcessCommand.run(agent, "deregister", "api");
+      agent.cli("deregister", "api");
       Files.writeString(web, "service: {name: web, port: 8000}\n");
       hangUp(agent);
       eventually(() -> services(agent).contains("127.0.0.1:8000 "));
@@ -90,7 +90,7 @@ class RestartIT {
   }
 
   private static String services(RunningAgent agent) {
-    return InProcessCommand.run(agent, "services").out();
+    return agent.cli("services").out();
   }
 
   private static void hangUp(RunningAgent agent) {

@@ -118,11 +118,22 @@ final class RunningAgent implements AutoCloseable {
     return process.output();
   }
 
-  /** Runs a command of the tool against this agent. */
+  /**
+   * Runs a command against this agent. It runs in this JVM, which is much faster than a new one.
+   */
   Result cli(String... words) {
+    return InProcessCommand.run(withAddress(words));
+  }
+
+  /** Runs a command against this agent, with the packaged jar in a new process. */
+  Result cliProcess(String... words) {
+    return PacelineJar.run(withAddress(words));
+  }
+
+  private List<String> withAddress(String... words) {
     List<String> all = new ArrayList<>(Arrays.asList(words));
     all.addAll(List.of("--http-addr", http()));
-    return PacelineJar.run(all);
+    return all;
   }
 
   /** Sends SIGKILL, so the agent cannot leave. */
