@@ -98,8 +98,8 @@ public abstract class ServiceInstance {
   /** The worst status of its checks; passing if it has none. */
   public HealthStatus health() {
     HealthStatus worst = HealthStatus.PASSING;
-    for (CheckReport check : checks()) {
-      worst = worst.worse(check.status());
+    for (int i = 0; i < checks().size(); i++) { // lookups call this, and an iterator would allocate
+      worst = worst.worse(checks().get(i).status());
     }
     return worst;
   }

@@ -146,9 +146,9 @@ class CatalogWatchesTest {
   void changes_of_other_services_do_not_wake_a_watch() {
     catalog.watch("web", events::add, tasks::add);
     runTasks();
-    publish();
+    put(entry("db", "n1", "d1", 1)); // the first change after its start wakes every watch
     runTasks();
-    put(entry("db", "n1", "d1", 1));
+    put(entry("db", "n1", "d1", 2));
     assertThat(tasks).isEmpty();
   }
 

@@ -49,8 +49,12 @@ public final class SharedServices {
 
   /** Whether the service of this name is shared. */
   public boolean contains(String service) {
-    String name = Names.lowerCase(service);
-    return !name.equals(SERVERS) && names.stream().anyMatch(shared -> Names.matches(shared, name));
+    for (int i = 0; i < names.size(); i++) { // lookups call this, and a stream would allocate
+      if (Names.matches(names.get(i), service)) {
+        return !Names.equal(service, SERVERS);
+      }
+    }
+    return false;
   }
 
   /** The names as they were given, in lower case. */

@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import io.paceline.validation.Names;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The service names that belong to Consul: those that it has had since the start. A name stays when
@@ -19,10 +20,11 @@ public final class ConsulNames {
 
   private final ServiceNameStore store;
 
-  // Guarded by this. In lower case, because Consul compares names case-insensitively.
-  private final Set<String> names = new HashSet<>();
+  // Written under the lock; lookups read without it.
+  // In lower case, because Consul compares names case-insensitively.
+  private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Set<String> present = new HashSet<>(); // the last whole list, and additions
-  private boolean complete;
+  private volatile boolean complete;
 
   /** Owned by the thread that reads the list. */
   private Set<String> stored;
@@ -36,12 +38,12 @@ public final class ConsulNames {
   }
 
   /** Whether Consul is known to have this name, or to have had it. */
-  public synchronized boolean contains(String service) {
+  public boolean contains(String service) {
     return names.contains(Names.lowerCase(service));
   }
 
   /** Whether all of Consul's service names are known. */
-  public synchronized boolean isComplete() {
+  public boolean isComplete() {
     return complete;
   }
 
