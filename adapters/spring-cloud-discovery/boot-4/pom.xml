@@ -106,6 +106,12 @@
       <artifactId>test-support-fakes</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

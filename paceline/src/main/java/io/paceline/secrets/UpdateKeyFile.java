@@ -1,6 +1,7 @@
 package io.paceline.secrets;
 
 import io.paceline.dns.config.UpdateKey;
+import io.paceline.validation.Names;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -105,7 +106,7 @@ public final class UpdateKeyFile {
   }
 
   private void expect(String token) {
-    if (next == null || !take().equalsIgnoreCase(token)) {
+    if (next == null || !Names.lowerCase(take()).equals(token)) {
       throw new IllegalArgumentException("expected '" + token + "'");
     }
   }

@@ -52,14 +52,14 @@ public final class Resolver {
   private final Customizations custom;
   private final String name;
   private final String datacenter;
-  private final Draft draft;
+  private final PartBuilders builders;
 
   private Resolver(SettingValues values, Customizations custom) {
     this.values = values;
     this.custom = custom;
     name = values.get(Settings.NODE).orElseGet(() -> defaultName(UUID.randomUUID()));
     datacenter = values.get(Settings.DC).orElse(Settings.DEFAULT_DATACENTER);
-    draft = new Draft(name);
+    builders = new PartBuilders(name);
   }
 
   /**
@@ -101,8 +101,8 @@ public final class Resolver {
       values.naming(
           setting,
           () -> {
-            effect.get().apply(draft, required(setting));
-            return draft;
+            effect.get().apply(builders, required(setting));
+            return builders;
           });
     }
   }
@@ -157,7 +157,7 @@ public final class Resolver {
   }
 
   private GossipConfig gossip(InetSocketAddress bind) throws IOException {
-    GossipConfig.Builder gossip = draft.gossip.bind(bind).wan(wan(bind.getAddress()));
+    GossipConfig.Builder gossip = builders.gossip.bind(bind).wan(wan(bind.getAddress()));
     requireEncryption(bind.getAddress());
     requireOneDatacenter();
     values.naming(
@@ -241,13 +241,16 @@ public final class Resolver {
     Setting<?>[] files = {Settings.WAN_CA_FILE, Settings.WAN_CERT_FILE, Settings.WAN_KEY_FILE};
     if (values.hasAllOrNone(files)) {
       readGatewayCertificate();
-      return draft.wan.build();
+      return builders.wan.build();
     }
-    WanConfig plain = draft.wan.build();
+    WanConfig plain = builders.wan.build();
     InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
     if (ip.isLoopbackAddress()) {
       // For trying it out: the datacenter that is joined needs no further setting.
-      return draft.wan.candidate(!plain.exports().isEmpty() || !plain.imports().isEmpty()).build();
+      return builders
+          .wan
+          .candidate(!plain.exports().isEmpty() || !plain.imports().isEmpty())
+          .build();
     }
     if (plain.isCandidate()) {
       throw new UnsafeBindException(
@@ -281,15 +284,15 @@ public final class Resolver {
     }
     if (!values.has(Settings.DNS_ALLOW_STALE)
         && consul.filter(Resolver::refusesStale).isPresent()) {
-      draft.dns.allowStale(false);
+      builders.dns.allowStale(false);
     }
     if (values.hasAllOrNone(
         Settings.DNS_TLS, Settings.DNS_TLS_CERT_FILE, Settings.DNS_TLS_KEY_FILE)) {
-      draft.dns.tls(dnsOverTls());
+      builders.dns.tls(dnsOverTls());
     }
     List<Path> keyFiles = values.list(Settings.DNS_UPDATE_KEY_FILE);
     if (!keyFiles.isEmpty()) {
-      draft.updates.keySource(
+      builders.updates.keySource(
           values
               .files()
               .follow(
@@ -298,7 +301,7 @@ public final class Resolver {
                   () -> UpdateKeyFile.read(keyFiles),
                   keys -> UpdateConfig.builder().keys(keys).build().keys()));
     }
-    return Optional.of(apply(custom.dns, draft.completeDns()).build());
+    return Optional.of(apply(custom.dns, builders.completeDns()).build());
   }
 
   /**
@@ -350,7 +353,7 @@ public final class Resolver {
     return Optional.of(
         new AgentlessConfig(
             apply(custom.consulConnection, consulServers()).build(),
-            apply(custom.consulReads, draft.reads).build(),
+            apply(custom.consulReads, builders.reads).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),

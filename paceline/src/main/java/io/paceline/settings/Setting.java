@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Setting<T> {
   /** Passes the value of a setting to the builder of a part. */
   interface Effect<T> {
-    void apply(Draft to, T value) throws IOException;
+    void apply(PartBuilders to, T value) throws IOException;
   }
 
   private final String section;

@@ -215,7 +215,7 @@ public final class Settings {
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
           .details("Further domains get the same answers as the first, like Consul's 'alt_domain'.")
           .byDefault("consul")
-          .sets(Draft::domains);
+          .sets(PartBuilders::domains);
 
   public static final Setting<Boolean> DNS_ONLY_PASSING =
       dns("dns-only-passing", SWITCH, "omit instances that have a warning from DNS responses")
@@ -259,7 +259,7 @@ public final class Settings {
   public static final Setting<List<String>> DNS_RECURSOR =
       dns("dns-recursor", list("HOST[:PORT]"), "DNS servers that get the queries for other domains")
           .details("Without a recursor, the member refuses such queries.")
-          .sets(Draft::recursors);
+          .sets(PartBuilders::recursors);
 
   public static final Setting<List<Path>> DNS_UPDATE_KEY_FILE =
       dns(
@@ -276,7 +276,7 @@ public final class Settings {
           .details("With '0', it does not expire.")
           .byDefault("2h")
           .needs(DNS_UPDATE_KEY_FILE)
-          .sets(Draft::updateLease);
+          .sets(PartBuilders::updateLease);
 
   public static final Setting<Integer> DNS_RECORD_LIMIT =
       dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The builders of a member's parts, while the settings are applied to them. Not thread-safe. */
-final class Draft {
+final class PartBuilders {
   final GossipConfig.Builder gossip;
   final WanConfig.Builder wan = WanConfig.builder();
   final DnsConfig.Builder dns = DnsConfig.builder();
@@ -27,7 +27,7 @@ final class Draft {
   final ClientLimits.Builder clientLimits = ClientLimits.builder();
   final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
 
-  Draft(String name) {
+  PartBuilders(String name) {
     gossip = GossipConfig.builder(name);
   }
 
