@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.ConsulProcess;
@@ -203,6 +204,23 @@ class PacelineTest {
         assertThat(a.consul().orElseThrow().nodeRegistered()).succeedsWithin(PATIENCE);
       }
       assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
+    }
+  }
+
+  @Test
+  @Interop
+  void survivor_marks_the_services_of_a_failed_peer_critical_in_consul() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Paceline a = member(gossip("a")).consul(consul.http()).start();
+        Paceline b = member(gossip("b").seeds(address(a))).consul(consul.http()).start()) {
+      b.register("web", 8080);
+      eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-b"));
+      eventually(() -> a.node().member("b").isPresent());
+
+      b.abort();
+      DeadPeerReaper reaper = a.consul().orElseThrow().reaper().orElseThrow();
+      eventually(() -> reaper.counts().markedCritical() == 1);
+      assertThat(consul.get("/v1/health/service/web?passing")).isEqualToIgnoringWhitespace("[]");
     }
   }
 
