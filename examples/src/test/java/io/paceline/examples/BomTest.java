@@ -54,18 +54,19 @@ class BomTest {
 
   /**
    * Maven keeps one path to each artifact, so an exclusion on ours also applies to the other
-   * libraries of an application. Only the choice of logging is left to the application that way.
+   * libraries of an application.
    */
   @Test
   void libraries_exclude_nothing_that_another_library_could_need() throws Exception {
-    String excluded =
-        "/project[artifactId != 'sidecar' and artifactId != 'kubernetes']" // the agent
-            + "//dependency[not(scope = 'test' or optional = 'true')]//exclusion/artifactId";
+    String any = "//dependency[not(scope = 'test' or optional = 'true')]//exclusion/artifactId";
+    assertThat(values(pom("sidecar"), any)).as("the agent is no library").isNotEmpty();
+
+    String excluded = "/project[artifactId != 'sidecar' and artifactId != 'kubernetes']" + any;
     List<String> exclusions = values(pom("."), excluded);
     for (Document pom : published()) {
       exclusions.addAll(values(pom, excluded));
     }
-    assertThat(exclusions).containsOnly("spring-boot-starter-logging");
+    assertThat(exclusions).isEmpty();
   }
 
   /** All but the BOM itself. */
