@@ -171,11 +171,18 @@ public abstract class HttpCallerContract {
   final void a_call_that_cannot_connect_goes_to_another_instance_and_requests_a_probe()
       throws Exception {
     instance("a").close();
-    catalog.put("b", orders().port(0).build());
-    ScriptedHttpServer c = instance("c");
-    assertThat(call(ORDERS)).isEqualTo("c");
-    assertThat(c.received().get(0).body()).isEqualTo("order");
-    assertThat(catalog.probed()).containsExactlyInAnyOrder("a", "b");
+    ScriptedHttpServer b = instance("b");
+    assertThat(call(ORDERS)).isEqualTo("b");
+    assertThat(b.received().get(0).body()).isEqualTo("order");
+    assertThat(catalog.probed()).containsExactly("a");
+  }
+
+  @Test
+  final void an_instance_without_a_port_counts_as_a_failure_to_connect() throws Exception {
+    catalog.put("a", orders().port(0).build());
+    instance("b");
+    assertThat(call(ORDERS)).isEqualTo("b");
+    assertThat(catalog.probed()).containsExactly("a");
   }
 
   @Test
