@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * never concurrently: wake-ups that come while it waits or runs are coalesced into one more run. So
  * a slow executor costs one queued task.
  *
- * <p>If the executor rejects the task, the next wake-up submits it again. Safe for use by many
- * threads.
+ * <p>If the executor rejects the task or throws, the next wake-up submits it again. Safe for use by
+ * many threads.
  */
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
@@ -96,7 +95,7 @@ public final class CoalescedTask {
   private void submit() {
     try {
       executor.execute(this::run);
-    } catch (RejectedExecutionException e) {
+    } catch (RuntimeException e) { // not every executor rejects with the standard exception
       if (!rejected && !closed) {
         LOG.warn(
             "executor of {} rejected a task; retrying at the next event: {}",

@@ -84,7 +84,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
       UnaryOperator<Executor> guard,
       Duration maxWait) {
     CatalogFront front = new CatalogFront(source, remotes, guard, maxWait);
-    // An application's executor may throw, which must not stop the thread of a source.
+    // An Error from an application's executor must not stop the thread of a source.
     Runnable onChange = LoggedTask.of(front::onChange);
     front.closedWithThis.add(
         source.subscribe(new SourceListener(onChange, front.watches::delivered)));

@@ -13,9 +13,11 @@ import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.SharedThreads;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +41,7 @@ final class CatalogWatches {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> awaitingReady = ConcurrentHashMap.newKeySet();
+  private final Queue<CoalescedTask> due = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
   /** The snapshot that the watches deliver; written under the lock. */
@@ -77,8 +80,18 @@ final class CatalogWatches {
     }
   }
 
-  /** Reads the catalog, and wakes the watches whose service differs. */
-  synchronized void onChange() {
+  /**
+   * Reads the catalog, and wakes the watches whose service differs. It wakes them without the lock:
+   * a direct executor runs its listener on this thread, which must not block another source.
+   */
+  void onChange() {
+    findDueWatches();
+    for (CoalescedTask task = due.poll(); task != null; task = due.poll()) {
+      task.wake();
+    }
+  }
+
+  private synchronized void findDueWatches() {
     CatalogSnapshot snapshot = catalog.get();
     if (snapshot == current) {
       return;
@@ -90,7 +103,7 @@ final class CatalogWatches {
     for (Watch watch : watches) {
       watch.onPublished(snapshot);
     }
-    wholeWatches.forEach(SnapshotWatch::wake);
+    wholeWatches.forEach(watch -> due.add(watch.task));
   }
 
   /**
@@ -123,7 +136,7 @@ final class CatalogWatches {
     catchUp();
     Watch watch = new Watch(service, listener, executor);
     watches.add(watch); // before the first run, so that no snapshot falls between the two
-    watch.wake();
+    watch.task.wake();
     return watch;
   }
 
@@ -133,7 +146,7 @@ final class CatalogWatches {
     catchUp();
     SnapshotWatch watch = new SnapshotWatch(listener, executor);
     wholeWatches.add(watch); // before the first run, so that no snapshot falls between the two
-    watch.wake();
+    watch.task.wake();
     return watch;
   }
 
@@ -156,7 +169,7 @@ final class CatalogWatches {
     private final ServiceListener listener;
     private final CoalescedTask task;
 
-    /** The last view that {@link #onChange} has compared; accessed only under its lock. */
+    /** The last view that {@link #findDueWatches} has compared; accessed only under its lock. */
     private @Nullable ServiceView published;
 
     /** The last delivered view; accessed only by the running task. */
@@ -172,12 +185,8 @@ final class CatalogWatches {
       ServiceView view = Failover.preferred(snapshot, service, Failover.ANY);
       if (published == null || differs(published, view)) {
         published = view;
-        wake();
+        due.add(task);
       }
-    }
-
-    void wake() {
-      task.wake();
     }
 
     private void deliver() {
@@ -229,10 +238,6 @@ final class CatalogWatches {
     SnapshotWatch(Consumer<? super CatalogSnapshot> listener, Executor executor) {
       this.listener = listener;
       this.task = new CoalescedTask("a listener of the catalog", this::deliver, executor);
-    }
-
-    void wake() {
-      task.wake();
     }
 
     private void deliver() {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
@@ -11,12 +13,14 @@ import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.concurrent.SharedThreads;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,21 +120,57 @@ final class CatalogFrontTest {
   }
 
   @Test
-  void an_executor_that_throws_does_not_fail_the_source() {
-    List<Runnable> tasks = new ArrayList<>();
-    catalog.watchAll(
-        snapshot -> {},
+  void an_executor_that_throws_harms_neither_the_source_nor_any_watch() {
+    AtomicBoolean stopped = new AtomicBoolean();
+    List<CatalogEvent> own = new ArrayList<>();
+    catalog.watch(
+        "web",
+        own::add,
         task -> {
-          tasks.add(task);
-          if (tasks.size() > 1) {
+          if (stopped.get()) {
             throw new IllegalStateException("the application has stopped");
           }
+          task.run();
         });
-    tasks.get(0).run();
+    List<CatalogSnapshot> others = new ArrayList<>();
+    catalog.watchAll(others::add, Runnable::run);
 
-    source.put("n", ServiceInstance.builder("web").port(80).build());
-
-    assertThat(tasks).hasSize(2);
+    stopped.set(true);
+    source.put("n1", ServiceInstance.builder("web").port(80).build());
     assertThat(catalog.lookup("web").entries()).hasSize(1);
+    assertThat(others).endsWith(catalog.snapshot());
+
+    stopped.set(false);
+    source.put("n2", ServiceInstance.builder("web").port(80).build());
+    assertThat(own).filteredOn(CatalogEvent.Registered.class::isInstance).hasSize(2);
+  }
+
+  /** The linked datacenters change on gossip's event loop, and Consul's services elsewhere. */
+  @Test
+  void a_listener_that_blocks_the_thread_of_one_source_does_not_block_the_other() {
+    FakeDatacenters world = new FakeDatacenters();
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    world
+        .over(source)
+        .watch(
+            "web",
+            event -> {
+              if (event instanceof CatalogEvent.Registered) {
+                blocked.complete(null);
+                released.join();
+              }
+            },
+            Runnable::run);
+    try {
+      SharedThreads.EXECUTOR.execute(
+          () -> source.put("n", ServiceInstance.builder("web").port(80).build()));
+      assertThat(blocked).succeedsWithin(TIMEOUT);
+
+      Runnable link = () -> world.put("dc2", ServiceInstance.builder("db").port(80));
+      assertThat(CompletableFuture.runAsync(link, SharedThreads.EXECUTOR)).succeedsWithin(TIMEOUT);
+    } finally {
+      released.complete(null);
+    }
   }
 }
