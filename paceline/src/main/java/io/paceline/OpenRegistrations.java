@@ -3,17 +3,21 @@ package io.paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,7 @@ final class OpenRegistrations {
   }
 
   synchronized ServiceRegistration register(String service, int port) {
+    forgetDeregistered();
     ServiceInstance.Builder instance = ServiceInstance.builder(service).port(port);
     for (ServiceRegistration open : byId.values()) {
       if (open.instance().equals(instance.id(open.id()).build())) {
@@ -53,6 +58,7 @@ final class OpenRegistrations {
   }
 
   synchronized ServiceRegistration register(ServiceInstance instance, List<HealthCheck> checks) {
+    forgetDeregistered();
     await(registry.register(instance, checks).thenCompose(published -> shown.get()));
     ServiceRegistration registration = new ServiceRegistration(this, instance);
     ServiceRegistration replaced = byId.put(instance.id(), registration);
@@ -66,6 +72,11 @@ final class OpenRegistrations {
           replaced.instance().port());
     }
     return registration;
+  }
+
+  /** An application may deregister an instance by its ID, and never close its registration. */
+  private void forgetDeregistered() {
+    byId.keySet().removeIf(id -> registry.service(id).isEmpty());
   }
 
   /**
@@ -85,37 +96,49 @@ final class OpenRegistrations {
   }
 
   Acknowledgements drain(ServiceRegistration registration) {
-    try {
-      CompletableFuture<Acknowledgements> drained;
-      synchronized (this) {
-        if (!isOpen(registration)) {
-          return Acknowledgements.NONE;
-        }
-        drained = registry.drain(registration.id(), DRAIN_TIME);
-      }
-      return await(drained); // without the lock, so that several instances drain at once
-    } catch (IllegalArgumentException | IllegalStateException gone) {
-      return Acknowledgements.NONE; // it was deregistered by its ID, or the member is closed
+    Instant until = Instant.now().plus(DRAIN_TIME);
+    UnaryOperator<ServiceInstance> draining = old -> old.toBuilder().drainingUntil(until).build();
+    try { // without the lock, so that several instances drain at once
+      return await(changeIfOpen(registration, draft -> draft.update(registration.id(), draining)))
+          ? await(registry.acknowledged())
+          : Acknowledgements.NONE;
+    } catch (IllegalArgumentException | IllegalStateException notDrained) {
+      return Acknowledgements
+          .NONE; // the catalog has no room for the drain, or the member is closed
     }
   }
 
   void close(ServiceRegistration registration) {
     drain(registration);
     synchronized (this) {
-      if (!isOpen(registration)) {
-        return;
-      }
       try {
-        await(registry.deregister(registration.id()).thenCompose(removed -> shown.get()));
+        await(
+            changeIfOpen(registration, draft -> draft.deregister(registration.id()))
+                .thenCompose(removed -> shown.get()));
       } catch (IllegalStateException closed) {
         // The instance has ended with its member.
       }
-      byId.remove(registration.id());
+      byId.remove(registration.id(), registration);
     }
   }
 
-  private boolean isOpen(ServiceRegistration registration) {
-    return registration.equals(byId.get(registration.id()));
+  /**
+   * Applies a change unless the registration has ended, and returns whether it did. The instance
+   * may also have been removed, or have lost its ID to another owner, through the registry.
+   */
+  private synchronized CompletableFuture<Boolean> changeIfOpen(
+      ServiceRegistration registration, Consumer<RegistryDraft> change) {
+    if (!registration.equals(byId.get(registration.id()))) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return registry.change(
+        draft -> {
+          boolean isRegistered = draft.predecessor(registration.instance()).isPresent();
+          if (isRegistered) {
+            change.accept(draft);
+          }
+          return isRegistered;
+        });
   }
 
   private static <T> T await(CompletableFuture<T> change) {

@@ -8,8 +8,9 @@ import io.paceline.catalog.registry.Acknowledgements;
  * call, close this first and stop the server afterwards. You need not close it if the instance runs
  * until {@link Paceline#close}, which drains all instances.
  *
- * <p>A registration ends when it is closed, or when a later call of {@code register} replaces its
- * instance. Its methods then do nothing. Safe for use by many threads.
+ * <p>A registration ends when it is closed, when a later call of {@code register} replaces its
+ * instance, or when its ID is deregistered or given to another service. Its methods then do
+ * nothing. Safe for use by many threads.
  */
 public final class ServiceRegistration implements AutoCloseable {
   private final OpenRegistrations owner;

@@ -101,6 +101,29 @@ class ServiceRegistrationTest {
   }
 
   @Test
+  void a_registration_does_not_touch_another_service_that_has_taken_its_id() {
+    ServiceRegistration replaced = paceline.register("db", 5432);
+    paceline.registry().register(ServiceInstance.builder("web").id("db").port(80).build()).join();
+
+    assertThat(replaced.drain()).isEqualTo(Acknowledgements.NONE);
+    replaced.close();
+
+    assertThat(paceline.registry().registrations())
+        .singleElement()
+        .matches(instance -> instance.port() == 80 && instance.drainingUntil().isEmpty());
+  }
+
+  @Test
+  void an_id_that_was_deregistered_through_the_registry_is_free_again() {
+    ServiceRegistration deregistered = paceline.register("web", 9010);
+    paceline.registry().deregister("web").join();
+
+    assertThat(paceline.register("web", 9011).id()).isEqualTo("web");
+    deregistered.close();
+    assertThat(ports(paceline)).containsExactly(9011);
+  }
+
+  @Test
   void a_rejected_instance_does_not_end_the_registration_with_its_id() {
     ServiceRegistration kept = paceline.register("web", 9010);
     ServiceInstance.Builder huge = ServiceInstance.builder("web").port(9011);
