@@ -86,7 +86,9 @@ public final class ServiceChooser {
     /**
      * Sends the request. If the exception {@linkplain CallOutcome#ofFailure says that no connection
      * was made}, the request is sent to another instance. So make no second connection here, and do
-     * not follow redirects: their failure would repeat a request that has arrived.
+     * not follow redirects: their failure would repeat a request that has arrived. The same holds
+     * for a client that reconnects by itself, as OkHttp and {@code HttpURLConnection} do by
+     * default.
      */
     T send(ServiceEntry instance) throws IOException, InterruptedException;
   }
