@@ -30,8 +30,9 @@ final class RegistryLog {
       warnIfNoLabel(now.get().instance().service());
     } else if (before.isPresent() && !before.get().isContinuedBy(now.get())) {
       LOG.info(
-          "registered {} by {}; it replaces {}, which was registered by {}",
+          "{} now belongs to {}, registered by {}; it replaces an instance of {}, registered by {}",
           subject(key),
+          DisplayText.line(now.get().instance().service()),
           now.get().origin(),
           DisplayText.line(before.get().instance().service()),
           before.get().origin());

@@ -60,10 +60,10 @@ public final class GossipSource implements CatalogSource {
     return () -> {};
   }
 
+  /** A change of the registry completes only after the engine has published it. */
   @Override
   public CompletableFuture<Void> caughtUp() {
-    return Futures
-        .DONE; // a change of the registry completes only after the engine has published it
+    return Futures.DONE;
   }
 
   @Override

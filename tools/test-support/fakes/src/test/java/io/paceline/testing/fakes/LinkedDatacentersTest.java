@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LinkedCatalogTest {
+class LinkedDatacentersTest {
   private final FakeDatacenters world = new FakeDatacenters();
   private final ServiceCatalog catalog = world.catalog;
 
