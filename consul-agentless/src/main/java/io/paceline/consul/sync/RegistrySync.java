@@ -26,9 +26,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,7 @@ public final class RegistrySync implements AutoCloseable {
   // owned by the loop
   private long reconciledVersion; // of the gossip catalog
   private Map<String, ServiceInstance> registered = Map.of();
+  private Set<String> omitted = Set.of(); // because another ID differs only in case
 
   private RegistrySync(
       Cluster cluster, AgentlessRegistration registration, Optional<ServiceCatalog> catalog) {
@@ -128,8 +132,9 @@ public final class RegistrySync implements AutoCloseable {
   private void reconcile() {
     CatalogSnapshot snapshot = cluster.catalog().snapshot(); // never ahead of the registry
     reconciledVersion = snapshot.version();
-    Map<String, ServiceInstance> wanted =
-        wanted(cluster.registry().registrations(), snapshot, cluster.localName());
+    List<ServiceInstance> registrations = cluster.registry().registrations();
+    Map<String, ServiceInstance> wanted = wanted(registrations, snapshot, cluster.localName());
+    warnOfOmitted(registrations, wanted.keySet());
     String address =
         snapshot
             .node(cluster.localName())
@@ -150,12 +155,34 @@ public final class RegistrySync implements AutoCloseable {
     registered = wanted;
   }
 
-  /** Returns the instances that the given member should have in Consul, by ID. */
+  private void warnOfOmitted(List<ServiceInstance> registrations, Set<String> wanted) {
+    Set<String> before = omitted;
+    omitted =
+        registrations.stream()
+            .filter(instance -> belongsInConsul(instance) && !wanted.contains(instance.id()))
+            .map(ServiceInstance::id)
+            .collect(Collectors.toSet());
+    for (String id : omitted) {
+      if (!before.contains(id)) {
+        log.warn(
+            "could not register service {} in Consul: the ID of another service of this member"
+                + " differs from it only in case",
+            id);
+      }
+    }
+  }
+
+  /**
+   * Returns the instances that the given member should have in Consul, by ID. Consul ignores the
+   * case of an ID, so of two such IDs only the first is written. They would otherwise overwrite
+   * each other at every repair.
+   */
   static Map<String, ServiceInstance> wanted(
       List<ServiceInstance> registrations, CatalogSnapshot published, String member) {
     Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (ServiceInstance instance : registrations) {
-      if (belongsInConsul(instance)) {
+      if (belongsInConsul(instance) && taken.add(instance.id())) {
         wanted.put(instance.id(), withPublishedOutputs(instance, published, member));
       }
     }

@@ -20,4 +20,14 @@ final class RegistrySyncTest {
 
     assertThat(RegistrySync.wanted(List.of(own, found), published, "a")).containsOnlyKeys("web");
   }
+
+  @Test
+  void of_two_ids_that_consul_cannot_tell_apart_only_the_first_is_written() {
+    ServiceInstance first = ServiceInstance.builder("web").id("a").port(80).build();
+    ServiceInstance second = ServiceInstance.builder("db").id("A").port(81).build();
+    CatalogSnapshot published = new SnapshotBuilder().snapshot();
+
+    assertThat(RegistrySync.wanted(List.of(first, second), published, "n")).containsOnlyKeys("a");
+    assertThat(RegistrySync.wanted(List.of(second), published, "n")).containsOnlyKeys("A");
+  }
 }
