@@ -6,6 +6,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -85,14 +86,25 @@ final class OpenRegistrations {
    */
   private String freeId(String service) {
     String id = service;
-    for (int number = 2; byId.containsKey(id) || belongsToAnother(id, service); number++) {
+    for (int number = 2; isTaken(id, service); number++) {
       id = service + "-" + number;
     }
     return id;
   }
 
+  /** Consul's catalog cannot hold two IDs that differ only in case. */
+  private boolean isTaken(String id, String service) {
+    return byId.containsKey(id)
+        || belongsToAnother(id, service)
+        || registry.registrations().stream()
+            .anyMatch(other -> other.id().equalsIgnoreCase(id) && !other.id().equals(id));
+  }
+
   private boolean belongsToAnother(String id, String service) {
-    return registry.service(id).filter(it -> !it.instance().service().equals(service)).isPresent();
+    return registry
+        .service(id)
+        .filter(it -> !Names.equal(it.instance().service(), service))
+        .isPresent();
   }
 
   Acknowledgements drain(ServiceRegistration registration) {
@@ -103,8 +115,8 @@ final class OpenRegistrations {
           ? await(registry.acknowledged())
           : Acknowledgements.NONE;
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
-      return Acknowledgements
-          .NONE; // the catalog has no room for the drain, or the member is closed
+      // The catalog has no room for the drain, or the member is closed.
+      return Acknowledgements.NONE;
     }
   }
 

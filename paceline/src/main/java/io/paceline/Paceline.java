@@ -40,6 +40,7 @@ import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import io.paceline.validation.RequiredLibraries;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceSource;
@@ -263,16 +264,18 @@ public final class Paceline implements AutoCloseable {
    * The load balancer for a service: {@link ServiceChooser#call} calls an instance, and {@link
    * ServiceChooser#await} waits for one. All callers share one chooser for each name, which is kept
    * until this is closed. So do not pass names that a remote party chooses.
+   *
+   * @throws IllegalArgumentException if no service can have this name, for example an empty one
    */
   public ServiceChooser service(String name) {
-    return choosers.computeIfAbsent(name, service -> chooser(service).build());
+    return choosers.computeIfAbsent(Names.lowerCase(name), key -> chooser(name).build());
   }
 
   /**
    * A builder for a chooser like that of {@link #service}, to add a zone, a filter or a strategy.
    */
   public ServiceChooser.Builder chooser(String service) {
-    return ServiceChooser.builder(catalog, service)
+    return ServiceChooser.builder(catalog, Names.require("service name", service))
         .caller(name())
         .roundTrips(node.map(member -> member.roundTrips()).orElse(RoundTrips.UNKNOWN));
   }

@@ -149,6 +149,22 @@ class ServiceRegistrationTest {
     ofClosedMember.close();
   }
 
+  @Test
+  void generated_ids_differ_in_more_than_their_case() {
+    paceline.register("web", 9010);
+    assertThat(paceline.register("WEB", 9011).id()).isEqualTo("WEB-2");
+  }
+
+  @Test
+  void all_spellings_of_a_service_share_one_chooser() {
+    assertThat(paceline.service("Web")).isSameAs(paceline.service("web"));
+  }
+
+  @Test
+  void there_is_no_chooser_for_a_name_that_no_service_can_have() {
+    assertThatIllegalArgumentException().isThrownBy(() -> paceline.service(""));
+  }
+
   private static Paceline.Builder member() {
     return Paceline.builder().bind("127.0.0.1:0");
   }
