@@ -36,8 +36,8 @@ public record ValueType<T>(
   public static final ValueType<Boolean> SWITCH =
       new ValueType<>(Shape.SWITCH, "", "", texts -> bool(texts.get(0)));
   public static final ValueType<Boolean> BOOLEAN = single("true|false", ValueType::bool);
-  public static final ValueType<Path> FILE = single("FILE", Path::of);
-  public static final ValueType<Path> DIRECTORY = single("DIR", Path::of);
+  public static final ValueType<Path> FILE = single("FILE", ValueType::path);
+  public static final ValueType<Path> DIRECTORY = single("DIR", ValueType::path);
   public static final ValueType<String> NAME = text("NAME");
 
   /** An address of this host. It is resolved at the start, and may name an interface or a block. */
@@ -129,6 +129,14 @@ public record ValueType<T>(
       throw mustBe("true or false", text);
     }
     return text.equals("true");
+  }
+
+  /** Java would take an empty path, as an unset shell variable gives, for the working directory. */
+  private static Path path(String text) {
+    if (text.isEmpty()) {
+      throw new IllegalArgumentException("must not be empty");
+    }
+    return Path.of(text);
   }
 
   static Duration time(String text) {

@@ -27,23 +27,30 @@ public final class Variables {
    * @throws IllegalArgumentException naming a variable that is invalid or is no setting
    */
   public static void read(Map<String, String> environment, SettingValues values) {
-    SortedMap<String, String> unread = new TreeMap<>(environment);
-    unread.values().removeIf(String::isEmpty);
-    unread.keySet().removeIf(name -> !name.startsWith("PACELINE_"));
-    unread.keySet().removeIf(OF_OTHER_PROGRAMS.asMatchPredicate());
-    for (Setting<?> setting : Settings.all()) {
-      String text = unread.remove(setting.variable());
-      if (text != null) {
-        values.parse(setting, List.of(text), setting.variable());
-      }
-    }
-    if (!unread.isEmpty()) {
+    List<String> unknown = unknown(environment, Settings.all());
+    if (!unknown.isEmpty()) {
       throw new IllegalArgumentException(
           "the library has no setting for "
-              + String.join(", ", unread.keySet())
+              + String.join(", ", unknown)
               + "; it may be mistyped, or an option that only the agent has");
     }
+    for (Setting<?> setting : Settings.all()) {
+      nonEmpty(environment.get(setting.variable()))
+          .ifPresent(text -> values.parse(setting, List.of(text), setting.variable()));
+    }
     readConsulToken(environment::get, values);
+  }
+
+  /**
+   * Returns the sorted names of the {@code PACELINE_*} variables that are none of these settings.
+   */
+  public static List<String> unknown(Map<String, String> environment, List<Setting<?>> settings) {
+    SortedMap<String, String> unknown = new TreeMap<>(environment);
+    unknown.values().removeIf(String::isEmpty);
+    unknown.keySet().removeIf(name -> !name.startsWith("PACELINE_"));
+    unknown.keySet().removeIf(OF_OTHER_PROGRAMS.asMatchPredicate());
+    settings.forEach(setting -> unknown.remove(setting.variable()));
+    return List.copyOf(unknown.keySet());
   }
 
   /** Takes the token from Consul's own variables, if there are servers and no token is given. */

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -129,9 +130,13 @@ public final class AgentOptions {
         .shutdownHook(false); // whether a signal makes the agent leave is an option
   }
 
-  /** Sets the level and the format of the process's log. */
+  /** Sets the level and the format of the process's log, and warns of mistyped variables there. */
   public void configureLog() {
     AgentLog.setStderr(required(AgentSettings.LOG_LEVEL), required(AgentSettings.LOG_FORMAT));
+    for (String variable : Variables.unknown(environment, AgentSettings.all())) {
+      LoggerFactory.getLogger(AgentOptions.class)
+          .warn("ignoring the environment variable {}: the agent has no such option", variable);
+    }
   }
 
   public boolean leavesOnInterrupt() {

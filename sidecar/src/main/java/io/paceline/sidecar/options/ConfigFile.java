@@ -24,6 +24,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
@@ -42,7 +43,7 @@ final class ConfigFile {
   }
 
   /**
-   * Returns the values in the file by their settings.
+   * Returns the values in the file by their settings. A key without a value is left out.
    *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
@@ -80,6 +81,7 @@ final class ConfigFile {
         throw invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
       }
     }
+    options.values().removeIf(List::isEmpty);
     return options;
   }
 
@@ -96,7 +98,7 @@ final class ConfigFile {
   private List<String> values(Setting<?> setting, Node value) {
     String key = setting.name();
     if (value instanceof ScalarNode) {
-      return List.of(scalar(value));
+      return value.getTag().equals(Tag.NULL) ? List.of() : List.of(scalar(value));
     }
     if (!setting.type().isRepeatable()) {
       throw invalid(value, "\"" + key + "\" takes one value");

@@ -61,11 +61,10 @@ public final class OptionSources {
       CommandSpec command,
       Map<String, String> environment,
       Map<Setting<?>, List<String>> file) {
+    // picocli gives a switch without a value the text "true".
     List<String> flags = command.findOption(setting.flag()).originalStringValues();
     if (!flags.isEmpty()) {
-      boolean isSwitch = setting.type().shape() == Shape.SWITCH;
-      return Optional.of(
-          new Given(setting, isSwitch ? List.of("true") : List.copyOf(flags), Source.FLAG));
+      return Optional.of(new Given(setting, List.copyOf(flags), Source.FLAG));
     }
     String variable = environment.getOrDefault(setting.variable(), "");
     return variable.isEmpty()
@@ -82,7 +81,7 @@ public final class OptionSources {
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
     for (Given one : given) {
-      if (!one.setting().equals(AgentSettings.CONFIG) && !one.texts().isEmpty()) {
+      if (!one.setting().equals(AgentSettings.CONFIG)) {
         text.append(one.setting().name()).append(": ").append(yamlValue(one));
         text.append("  # ").append(one.source().name().toLowerCase(Locale.ROOT)).append('\n');
       }

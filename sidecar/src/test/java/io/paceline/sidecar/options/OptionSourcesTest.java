@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.GossipConfig;
+import io.paceline.settings.Variables;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,6 +131,43 @@ class OptionSourcesTest {
     Path deep = file("join: " + "[".repeat(5_000));
     assertThatThrownBy(() -> gossip(Map.of(), "--config", deep.toString()))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void a_switch_that_is_given_as_false_is_off() throws IOException {
+    String file = file("allow-unencrypted: true\n").toString();
+    assertThat(gossip(Map.of(), "--config", file, "--allow-unencrypted=false").allowUnencrypted())
+        .isFalse();
+    assertThat(gossip(Map.of(), "--allow-unencrypted=true").allowUnencrypted()).isTrue();
+    assertThat(gossip(Map.of(), "--allow-unencrypted").allowUnencrypted()).isTrue();
+    assertThat(gossip(Map.of(), "--allow-unencrypted=").allowUnencrypted()).isFalse();
+  }
+
+  @Test
+  void a_key_without_a_value_counts_as_not_set() throws IOException {
+    String file = file("data-dir: ~\njoin:\ncluster: null\n").toString();
+    GossipConfig gossip = gossip(Map.of(), "--config", file);
+    assertThat(gossip.dataDirectory()).isEmpty();
+    assertThat(gossip.seeds()).isEmpty();
+    assertThat(gossip.label()).isEmpty();
+  }
+
+  @Test
+  void an_empty_path_is_not_taken_for_the_working_directory() {
+    assertThatThrownBy(() -> gossip(Map.of(), "--data-dir", ""))
+        .hasMessage("--data-dir must not be empty");
+  }
+
+  @Test
+  void variables_that_are_no_option_are_found_for_the_warning() {
+    Map<String, String> variables =
+        Map.of(
+            "PACELINE_JOIN_WAN", "far",
+            "PACELINE_HTTP", ":8500",
+            "PACELINE_HTTP_ADDR", "localhost",
+            "PACELINE_SERVICE_HOST", "10.0.0.1");
+    assertThat(Variables.unknown(variables, AgentSettings.all()))
+        .containsExactly("PACELINE_JOIN_WAN");
   }
 
   private Path file(String text) throws IOException {
