@@ -122,4 +122,22 @@ class BuilderSettingsTest {
         .isThrownBy(Paceline.builder().key("x").keyFile(Path.of("x"))::validate)
         .withMessage("key and keyFile must not both be given");
   }
+
+  @Test
+  void an_error_names_the_variable_that_gave_the_value() {
+    Paceline.Builder builder = Paceline.builder().environment(Map.of("PACELINE_WAN_JOIN", "far:x"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder::validate)
+        .withMessageStartingWith("PACELINE_WAN_JOIN: ");
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder.wanJoin("far:y")::validate)
+        .withMessageStartingWith("wanJoin: ");
+  }
+
+  @Test
+  void a_password_in_an_address_is_rejected_without_showing_it() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().consul("https://user:secret@consul:8501")::validate)
+        .withMessage("consul: an address of Consul must not contain a user name or a password");
+  }
 }

@@ -6,6 +6,7 @@ import io.paceline.gossip.host.LocalAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The settings that a user has given, with their values. Error messages spell a setting as that
- * user does: as a flag, a property or a method. Not thread-safe.
+ * user does: as a flag, a variable, a property or a method. Not thread-safe.
  */
 public final class SettingValues {
   /** Work with the value of a setting, such as resolving an address. */
@@ -25,6 +26,7 @@ public final class SettingValues {
   }
 
   private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
+  private final Map<Setting<?>, String> sources = new HashMap<>(); // of the parsed values
   private final Function<Setting<?>, String> spelling;
   private final LoadedFiles files = new LoadedFiles();
 
@@ -36,6 +38,7 @@ public final class SettingValues {
   /** Gives or replaces a value. An empty list, or a switch that is off, counts as absent. */
   public <T> void set(Setting<T> setting, T value) {
     requireNonNull(value, setting.name());
+    sources.remove(setting);
     boolean isOff = setting.type().shape() == ValueType.Shape.SWITCH && value.equals(false);
     if (isOff || (value instanceof List<?> list && list.isEmpty())) {
       values.remove(setting);
@@ -53,6 +56,7 @@ public final class SettingValues {
   public <T> void parse(Setting<T> setting, List<String> texts, String source) {
     try {
       set(setting, setting.type().parse(texts));
+      sources.put(setting, source);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(source + " " + e.getMessage(), e);
     }
@@ -83,7 +87,7 @@ public final class SettingValues {
 
   /** Returns the user's spelling of a setting. */
   public String name(Setting<?> setting) {
-    return spelling.apply(setting);
+    return sources.getOrDefault(setting, spelling.apply(setting));
   }
 
   /** Returns the user's spellings of several settings, as in "a, b and c". */

@@ -53,6 +53,10 @@ public abstract class ConsulAddress {
 
   /** Parses an address with other default ports. */
   public static ConsulAddress parse(String text, int httpPort, int httpsPort) {
+    if (text.contains("@")) { // the other messages quote the text
+      throw new IllegalArgumentException(
+          "an address of Consul must not contain a user name or a password");
+    }
     boolean tls = text.regionMatches(true, 0, HTTPS, 0, HTTPS.length());
     boolean plain = text.regionMatches(true, 0, HTTP, 0, HTTP.length());
     int start = tls ? HTTPS.length() : plain ? HTTP.length() : 0;

@@ -7,10 +7,12 @@ import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -131,8 +133,24 @@ public final class PacelineCommand implements Runnable {
     boolean takesCommand = !unmatched.getCommandLine().getSubcommands().isEmpty();
     String what = word.startsWith("-") ? "option" : takesCommand ? "command" : "argument";
     String message = "unknown " + what + " \"" + word + '"';
-    List<String> similar = unmatched.getSuggestions();
-    return similar.isEmpty() ? message : message + "; did you mean " + similar.get(0) + "?";
+    return optionWithWordsOf(word, unmatched.getCommandLine())
+        .or(() -> unmatched.getSuggestions().stream().findFirst())
+        .map(similar -> message + "; did you mean " + similar + "?")
+        .orElse(message);
+  }
+
+  /**
+   * picocli compares only the first letters, so it would suggest --join for Consul's --join-wan.
+   */
+  private static Optional<String> optionWithWordsOf(String typed, CommandLine command) {
+    if (!typed.matches("--\\w.*")) {
+      return Optional.empty();
+    }
+    List<String> words = List.of(typed.replaceFirst("=.*", "").split("-", -1));
+    return command.getCommandSpec().options().stream()
+        .map(OptionSpec::longestName)
+        .filter(name -> List.of(name.split("-", -1)).containsAll(words))
+        .min(Comparator.comparingInt(String::length));
   }
 
   private static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {

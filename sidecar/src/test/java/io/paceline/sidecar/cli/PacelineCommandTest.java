@@ -206,4 +206,12 @@ class PacelineCommandTest {
         .contains("--http-addr")
         .hasLineCount(1);
   }
+
+  @Test
+  void an_unknown_option_gets_the_shortest_option_that_has_all_its_words() {
+    assertThat(run("validate", "--join-wan", "far")).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean --wan-join?");
+    assertThat(run("validate", "--http-cert=file")).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean --http-cert-file?");
+  }
 }
