@@ -9,8 +9,8 @@ import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.status.ConsulException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A client for the Consul servers of one datacenter, which catalogs and registrations share. A
@@ -19,8 +19,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class ConsulServers implements AutoCloseable {
   private final ServerGroup group;
-  private final List<CatalogFront> catalogs = new CopyOnWriteArrayList<>();
+  private final List<CatalogFront> catalogs = new ArrayList<>();
   private final SharedThreads.Lease sharedThreads = SharedThreads.lease();
+  private boolean closed; // guarded by this
 
   ConsulServers(ServerGroup group) {
     this.group = group;
@@ -47,8 +48,13 @@ public final class ConsulServers implements AutoCloseable {
    *
    * <p>The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded and the
    * configured services have arrived.
+   *
+   * @throws IllegalStateException if this client is closed
    */
-  public ServiceCatalog startCatalog(ConsulCatalogConfig config) {
+  public synchronized ServiceCatalog startCatalog(ConsulCatalogConfig config) {
+    if (closed) {
+      throw new IllegalStateException("the client for Consul's servers is closed");
+    }
     CatalogFront catalog = CatalogFront.open(new ConsulSource(group, config));
     catalogs.add(catalog);
     return catalog;
@@ -84,6 +90,9 @@ public final class ConsulServers implements AutoCloseable {
    */
   @Override
   public void close() {
+    synchronized (this) {
+      closed = true; // from now on, the list of catalogs does not change
+    }
     catalogs.forEach(CatalogFront::close);
     group.close();
     sharedThreads.close();

@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceView;
@@ -137,6 +138,14 @@ final class ConsulCatalogTest {
                 Thread.getAllStackTraces().keySet().stream()
                     .noneMatch(thread -> thread.getName().equals("paceline-consul-watch-other")));
     other.close();
+  }
+
+  @Test
+  void closed_servers_start_no_catalog() {
+    servers.close();
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> servers.startCatalog(ConsulCatalogConfig.DEFAULT));
   }
 
   @Test
