@@ -110,17 +110,6 @@ class AnnotatedPodTest {
   }
 
   @Test
-  void a_new_pod_with_the_same_name_inherits_nothing() {
-    Optional<ServiceInstance> before = instance();
-    pod.metadata("deletionTimestamp", DEADLINE);
-    Optional<ServiceInstance> draining = after(before);
-
-    AnnotatedPod next = new TestPod("web-1", "web").metadata("uid", "new").read().orElseThrow();
-
-    assertThat(next.instance(draining).orElseThrow().drainingUntil()).isEmpty();
-  }
-
-  @Test
   void a_terminating_pod_drains_but_is_not_newly_registered() {
     Optional<ServiceInstance> before = instance();
     pod.metadata("deletionTimestamp", DEADLINE);

@@ -105,6 +105,17 @@ class PodReconcilerTest {
   }
 
   @Test
+  void a_new_pod_with_the_same_name_does_not_inherit_the_drain() {
+    reconcile(web);
+    reconcile(web.metadata("deletionTimestamp", "2099-01-01T00:00:30Z"));
+    assertThat(registry.registrations().get(0).drainingUntil()).isPresent();
+
+    reconcile(new TestPod("web-1", "web").metadata("uid", "new"));
+
+    assertThat(registry.registrations().get(0).drainingUntil()).isEmpty();
+  }
+
+  @Test
   void maintenance_ends_when_a_pod_is_replaced_or_joins_another_service() {
     for (TestPod next :
         List.of(
