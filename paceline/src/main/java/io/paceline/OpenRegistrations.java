@@ -97,7 +97,7 @@ final class OpenRegistrations {
     return byId.containsKey(id)
         || belongsToAnother(id, service)
         || registry.registrations().stream()
-            .anyMatch(other -> other.id().equalsIgnoreCase(id) && !other.id().equals(id));
+            .anyMatch(other -> Names.equal(other.id(), id) && !other.id().equals(id));
   }
 
   private boolean belongsToAnother(String id, String service) {

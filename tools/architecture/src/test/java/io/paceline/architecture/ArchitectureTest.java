@@ -355,7 +355,8 @@ class ArchitectureTest {
             + "|HttpCaller|HostGuard|Normalizer|HttpProbe|PacelineServiceRegistry"
             + "|Browser|BrowserCache"; // these two look up the keys of JmDNS
     // Consul itself folds Unicode in IDs and JSON fields, and these predict what it does.
-    String followConsul = "NodeEntries|ScopedRegistry|RoutePermissions|ForwardedRights";
+    String followConsul =
+        "NodeEntries|RegistrySync|ScopedRegistry|RoutePermissions|ForwardedRights";
     noClasses()
         .that(
             DescribedPredicate.describe(
