@@ -3,6 +3,7 @@ package io.paceline.testing.fakes;
 import static io.paceline.catalog.HealthStatus.CRITICAL;
 import static io.paceline.catalog.HealthStatus.PASSING;
 import static io.paceline.testing.fakes.FakeDatacenters.web;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogEvent;
@@ -132,7 +133,7 @@ class LinkedDatacentersTest {
     joining.freshness(Cause.UNAVAILABLE.unknown("joining"));
     local.publish(joining.snapshot());
     AtomicReference<Runnable> beforeTheCatalog = new AtomicReference<>(() -> {});
-    local.subscribe(SourceListener.of(() -> beforeTheCatalog.get().run()));
+    local.subscribe(SourceListener.of(() -> requireNonNull(beforeTheCatalog.get()).run()));
     ServiceCatalog linked = world.over(local);
     List<ServiceView> lookedUp = new ArrayList<>();
     List<CatalogEvent> first = new ArrayList<>();
