@@ -27,7 +27,6 @@ import java.util.function.Predicate;
 public final class NodeCatalog implements AutoCloseable {
   private final String nodeName;
   private final NettyDriver driver;
-  private final NodeEvents events;
   private final CatalogFront front;
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
@@ -48,7 +47,6 @@ public final class NodeCatalog implements AutoCloseable {
       Consumer<ServiceInstance> validator) {
     this.nodeName = nodeName;
     this.driver = driver;
-    this.events = events;
     this.front =
         CatalogFront.open(
             new GossipSource(events.catalog(), driver),
