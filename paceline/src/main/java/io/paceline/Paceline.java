@@ -148,7 +148,8 @@ public final class Paceline implements AutoCloseable {
    *
    * @hidden
    */
-  @SuppressWarnings("exports") // only those two modules can name the type
+  // Only those two modules can name the type. Error Prone does not know the tag.
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public static Builder builder(SettingValues values) {
     return new Builder(values);
   }

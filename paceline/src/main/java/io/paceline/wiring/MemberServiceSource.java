@@ -1,5 +1,7 @@
 package io.paceline.wiring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
@@ -52,7 +54,7 @@ public final class MemberServiceSource implements CatalogSource {
   @Override
   public CatalogSnapshot snapshot() {
     while (true) {
-      Snapshot last = latest.get();
+      Snapshot last = requireNonNull(latest.get());
       if (last.isCurrent()) {
         return last;
       }

@@ -172,8 +172,7 @@ final class Publications {
       return local.host();
     }
     require(
- !address.isLoopbackAddress(),
-        "other hosts cannot reach its address " + entry.address());
+        !address.isLoopbackAddress(), "other hosts cannot reach its address " + entry.address());
     Name host = requireNonNull(Labels.prepend(ADDRESS_HOST_PREFIX + ip.hex(), Publication.LOCAL));
     addHost(host, List.of(ip));
     return host;

@@ -18,12 +18,14 @@ final class AvahiLink implements AutoCloseable {
   static final String PEER_HOST = "paceline-peer.local";
 
   private static final String AVAHI_CONFIG =
-      "[server]\n"
-          + "host-name=%s\n"
-          + "use-ipv6=yes\n"
-          + "allow-interfaces=eth0\n"
-          + "[publish]\n"
-          + "publish-aaaa-on-ipv4=no\n";
+      """
+      [server]
+      host-name=%s
+      use-ipv6=yes
+      allow-interfaces=eth0
+      [publish]
+      publish-aaaa-on-ipv4=no
+      """;
 
   final IsolatedHost peerHost = new IsolatedHost();
   final IsolatedHost avahiHost = new IsolatedHost();
