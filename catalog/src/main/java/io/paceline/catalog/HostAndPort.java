@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  * <pre>
  * db-1           db-1:7946
  * 10.0.0.1       10.0.0.1:7946
+ * [10.0.0.1]:7946   (for a template that does not know the family)
  * 2001:db8::1    [2001:db8::1]:7946    [2001:db8::1]
  * fe80::1%eth0   [fe80::1%eth0]:7946   (with a zone, RFC 4007 section 11)
  * :7946          this host
@@ -88,8 +89,9 @@ public abstract class HostAndPort {
     int end = text.length(); // of the host
     if (text.startsWith("[")) {
       end = text.indexOf(']') + 1;
-      if (colon < 0 || colon >= end) {
-        throw invalid(text, "only an IPv6 address is written in brackets");
+      boolean ipv6 = colon >= 0 && colon < end;
+      if (!ipv6 && (end == 0 || !IPV4.matcher(text.substring(1, end - 1)).matches())) {
+        throw invalid(text, "only an IP address is written in brackets");
       }
     } else if (colon >= 0 && colon == text.lastIndexOf(':')) {
       end = colon;

@@ -23,6 +23,7 @@ final class HostAndPortTest {
     "2001:db8::1:99,        2001:db8::1:99,  7946",
     "[2001:db8::1],         2001:db8::1,     7946",
     "[2001:db8::1]:99,      2001:db8::1,     99",
+    "[10.0.0.1]:99,         10.0.0.1,        99",
     "::ffff:10.0.0.1,       ::ffff:10.0.0.1, 7946",
     "fe80::1%eth0,          fe80::1%eth0,    7946",
     "[fe80::1%eth0.5]:99,   fe80::1%eth0.5,  99",
@@ -83,7 +84,6 @@ final class HostAndPortTest {
           [::1%]          | not an IPv6 address
           [::1            | brackets
           [a]:1           | brackets
-          [10.0.0.1]:1    | brackets
           []:1            | brackets
           [::1]x          | port
           [::1]1          | port
