@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -73,12 +73,6 @@
         </property>
       </activation>
       <dependencies>
-        <dependency>
-          <!-- For a real registry. -->
-          <groupId>io.paceline</groupId>
-          <artifactId>gossip-core</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
           <artifactId>test-support</artifactId>

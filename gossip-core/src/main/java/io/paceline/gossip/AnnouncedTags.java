@@ -54,7 +54,7 @@ final class AnnouncedTags {
     return setReserved(CatalogProtocol.RESTART_TAG, Long.toString(grace.toSeconds()));
   }
 
-  private CompletableFuture<Void> setReserved(String tag, String value) {
+  synchronized CompletableFuture<Void> setReserved(String tag, String value) {
     Map<String, String> changed = new TreeMap<>(reserved);
     changed.put(tag, value);
     return announce(own, changed);

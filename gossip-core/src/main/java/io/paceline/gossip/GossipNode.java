@@ -356,6 +356,15 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
+   * Sets a tag of Paceline's own, which {@link #setTags} does not replace. This is not API.
+   *
+   * @hidden
+   */
+  public CompletableFuture<Void> setReservedTag(String name, String value) {
+    return announcedTags.setReserved(name, value);
+  }
+
+  /**
    * Sends a user event to all members.
    *
    * @param coalesce whether receivers may keep only the latest of several events with this name

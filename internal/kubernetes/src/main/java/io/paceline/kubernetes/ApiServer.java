@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.Watcher;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.paceline.concurrent.OwnedThreads;
@@ -28,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The three requests that the agent makes: list pods, watch pods, create an event. Each blocks, has
- * a time limit and is not retried. The first one creates the client. Thread-safe.
+ * The requests that the agent makes to Kubernetes. Each blocks, has a time limit and is not
+ * retried. The first one creates the client. Thread-safe.
  */
 final class ApiServer implements AutoCloseable {
   /** Bounds the memory of a list: a pod may have a megabyte. */
@@ -68,13 +71,13 @@ final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Lists the node's pods. It names no resource version, because another API server's cache could
+   * Lists a node's pods. It names no resource version, because another API server's cache could
    * then bring back a deleted pod.
    *
    * @return the resource version of the list
    */
-  String list(Consumer<PodResource> each) throws IOException, InterruptedException {
-    ListOptions options = ofNode();
+  String list(String node, Consumer<PodResource> each) throws IOException, InterruptedException {
+    ListOptions options = ofNode(node);
     options.setLimit(PAGE_PODS);
     while (true) {
       KubernetesResourceList<PodResource> page =
@@ -90,9 +93,9 @@ final class ApiServer implements AutoCloseable {
   }
 
   /** Returns when the server has accepted the watch. The server ends it after its time. */
-  Watch watch(String version, Watcher<PodResource> watcher)
+  Watch watch(String node, String version, Watcher<PodResource> watcher)
       throws IOException, InterruptedException {
-    ListOptions options = ofNode();
+    ListOptions options = ofNode(node);
     options.setResourceVersion(version);
     options.setAllowWatchBookmarks(true);
     options.setTimeoutSeconds(times.watch().toSeconds());
@@ -114,9 +117,46 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  private ListOptions ofNode() {
+  /** Sets the condition for which the pod's readiness gate waits. */
+  void openGate(Pod pod) throws IOException, InterruptedException {
+    // The uid keeps the patch from a later pod of the same name.
+    String patch =
+        """
+        {"metadata": {"uid": "%s"}, "status": {"conditions": [{"type": "%s", "status": "True"}]}}
+        """
+            .formatted(pod.uid(), PodService.GATE);
+    int status =
+        send(
+            "namespaces/%s/pods/%s/status".formatted(pod.namespace(), pod.name()),
+            request -> request.patch("application/strategic-merge-patch+json", patch));
+    if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_NOT_FOUND) {
+      throw new IOException("the patch of pods/status got the status " + status);
+    }
+  }
+
+  /** Returns whether the server says that the node does not exist. */
+  boolean isDeleted(String node) throws IOException, InterruptedException {
+    return send("nodes/" + node, request -> request) == HttpURLConnection.HTTP_NOT_FOUND;
+  }
+
+  /** Sends a request that needs none of the client's models, and returns the response's status. */
+  private int send(String path, UnaryOperator<HttpRequest.Builder> method)
+      throws IOException, InterruptedException {
+    return call(
+        times.request(),
+        api -> {
+          HttpClient http = api.getHttpClient();
+          HttpRequest.Builder request =
+              http.newHttpRequestBuilder()
+                  .uri(config.server().resolve("api/v1/" + path))
+                  .timeout(times.request().toMillis(), TimeUnit.MILLISECONDS);
+          return http.sendAsync(method.apply(request).build(), String.class).join().code();
+        });
+  }
+
+  private static ListOptions ofNode(String node) {
     ListOptions options = new ListOptions();
-    options.setFieldSelector("spec.nodeName=" + config.node());
+    options.setFieldSelector("spec.nodeName=" + node);
     return options;
   }
 
@@ -166,7 +206,7 @@ final class ApiServer implements AutoCloseable {
 
   private static void warmUp(KubernetesSerialization json) {
     PodResource sample = (PodResource) json.unmarshal(SAMPLE_EVENT, WatchEvent.class).getObject();
-    var unused = AnnotatedPod.of(sample).flatMap(pod -> pod.instance(Optional.empty()));
+    var unused = PodService.of(sample).get(0).instance(Optional.empty());
   }
 
   private Config clientConfig() {

@@ -30,16 +30,17 @@ final class EventResource implements HasMetadata, Namespaced {
   static EventResource of(PodProblem problem, String node, Instant time) {
     String timestamp = time.truncatedTo(ChronoUnit.SECONDS).toString();
     EventResource event = new EventResource();
-    event.metadata.setNamespace(problem.namespace());
-    event.metadata.setName("paceline.%s.%x".formatted(problem.uid(), problem.message().hashCode()));
+    event.metadata.setNamespace(problem.pod().namespace());
+    event.metadata.setName(
+        "paceline.%s.%x".formatted(problem.pod().uid(), problem.message().hashCode()));
     event.fields.put(
         "involvedObject",
         Map.of(
             "apiVersion", "v1",
             "kind", "Pod",
-            "namespace", problem.namespace(),
-            "name", problem.pod(),
-            "uid", problem.uid()));
+            "namespace", problem.pod().namespace(),
+            "name", problem.pod().name(),
+            "uid", problem.pod().uid()));
     event.fields.put("type", "Warning");
     event.fields.put("reason", problem.reason());
     event.fields.put("message", problem.message());

@@ -1,31 +1,43 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.GossipNode;
 import io.paceline.kubernetes.RunRecord.Previous;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the annotated pods of one node in a registry (ADR 108).
+ * Keeps the annotated pods of a Kubernetes node in a member's registry (ADR 108).
+ *
+ * <p>Each agent registers the pods of its own node, so gossip hides them when the node fails. But
+ * pods outlive their agent: it is replaced, is killed, cannot start or loses the API server. One
+ * rule covers all of these (ADR 131). An agent says in a tag which nodes it serves. While no agent
+ * serves a node, another one {@linkplain Agents stands in}, and offers the node's pods for as long
+ * as {@linkplain Kubelet its kubelet runs}. An agent keeps the instances that it has until the
+ * responsible agent serves their node, and marks their services as incomplete while it cannot keep
+ * them current.
  *
  * <p>It starts in two steps, so that a member never shows stored instances that may be wrong: call
  * {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins its
@@ -34,8 +46,11 @@ import org.slf4j.LoggerFactory;
 public final class KubernetesPods implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KubernetesPods.class);
 
-  /** A pass follows each change of a pod at once. This one notices time and the registry. */
+  /** A pass follows each change of a pod or a member at once. This one notices everything else. */
   private static final long PASS_MILLIS = 1000;
+
+  /** Limits the work of an agent that has lost many peers, and the size of its tag. */
+  private static final int STAND_INS_MAX = 8;
 
   /**
    * The current state, for metrics.
@@ -55,51 +70,61 @@ public final class KubernetesPods implements AutoCloseable {
       long failures,
       Duration outOfContact) {}
 
-  private record Target(PodReconciler reconciler, Consumer<Set<String>> incomplete) {}
+  private record Target(
+      GossipNode member, PodReconciler reconciler, CompletableFuture<Void> joined) {}
 
   private final PodsConfig config;
+  private final String cluster;
   private final PodTimes times;
   private final RunRecord run;
   private final Previous previous;
   private final ApiServer server;
-  private final PodWatch watch;
-  private final PodEvents events;
-  private final Thread watchThread;
+  private final FollowedNode own;
+  private final Map<String, StandIn> standIns = new ConcurrentHashMap<>();
+  private final PodReports reports;
   private final ScheduledExecutorService thread =
       new LoggingScheduler(new OwnedThreads("paceline-pods"));
   private final CoalescedTask passes = new CoalescedTask("pods", this::pass, thread);
+  private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
   private volatile @Nullable Target target;
+  private volatile boolean stopping;
+  private volatile boolean shuttingDown;
+  private volatile boolean kubeletSeen;
+  private volatile boolean hasServed;
 
   // Confined to that thread.
   private Set<String> storedServices = Set.of();
   private Set<String> announced = Set.of();
+  private String tag = "";
+  private boolean released;
+  private boolean kubeletProbed;
 
-  private KubernetesPods(PodsConfig config, PodTimes times, String bootId) {
+  private KubernetesPods(PodsConfig config, PodTimes times, String bootId) throws IOException {
     this.config = config;
     this.times = times;
+    cluster = config.cluster();
     run = new RunRecord(config.dataDirectory(), bootId);
     previous = run.previous(Instant.now());
     server = new ApiServer(config, times);
-    watch = new PodWatch(server, times, passes::wake);
-    events = new PodEvents(server, times.retry());
-    watchThread = OwnedThreads.daemon("paceline-pods-watch", watch);
+    own = new FollowedNode(config.node(), server, times, passes::wake);
+    reports = new PodReports(server, times.retry());
   }
 
   /**
    * Begins to follow the pods. It waits for their first list, for at most 10 s, unless the previous
    * run has just been stopped: in a rolling update, the peers would declare a slow member dead.
    */
-  public static KubernetesPods connect(PodsConfig config) throws InterruptedIOException {
+  public static KubernetesPods connect(PodsConfig config) throws IOException {
     return connect(config, PodTimes.DEFAULT, RunRecord.bootId());
   }
 
   static KubernetesPods connect(PodsConfig config, PodTimes times, String bootId)
-      throws InterruptedIOException {
+      throws IOException {
     KubernetesPods pods = new KubernetesPods(config, times, bootId);
-    pods.watchThread.start();
+    pods.own.start();
     try {
       if (pods.previous != Previous.HANDED_OVER) {
-        pods.watch.awaitFirstList();
+        pods.own.watch.awaitFirstList();
       }
       return pods;
     } catch (InterruptedException e) {
@@ -110,23 +135,25 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /**
-   * Begins to reconcile a registry. Its readers see the first pass when this returns. Call it once.
-   *
-   * @param incomplete is told the services whose instances may not match the pods. It must not
-   *     block, and throws {@link IllegalArgumentException} if they are too many
+   * Begins to reconcile the member's registry. Its readers see the first pass when this returns.
+   * Call it once.
    */
-  public void registerIn(ServiceRegistry registry, Consumer<Set<String>> incomplete) {
-    PodReconciler reconciler = new PodReconciler(registry, config::allows, times.retry());
+  public void registerIn(GossipNode member) {
+    PodReconciler reconciler =
+        new PodReconciler(member.registry(), member.catalog(), config::allows, times.retry());
+    CompletableFuture<Void> joined = member.catalog().ready();
     CompletableFuture.runAsync(
             () -> {
               storedServices = services(reconciler.instances());
               removeUntrusted(reconciler);
               run.running();
-              target = new Target(reconciler, incomplete);
+              target = new Target(member, reconciler, joined);
               pass();
             },
             thread)
         .join();
+    joined.thenRun(passes::wake);
+    member.listen(event -> passes.wake());
     thread.scheduleWithFixedDelay(passes::wake, PASS_MILLIS, PASS_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -136,9 +163,9 @@ public final class KubernetesPods implements AutoCloseable {
       reconciler.remove(instance -> true);
     } else if (previous == Previous.INTERRUPTED) {
       Set<String> terminating =
-          watch.pods().orElse(List.of()).stream()
+          own.services().stream()
               .filter(pod -> pod.terminatesAt().isPresent())
-              .map(AnnotatedPod::id)
+              .map(PodService::id)
               .collect(Collectors.toSet());
       reconciler.remove(instance -> terminating.contains(instance.id()));
     }
@@ -149,32 +176,121 @@ public final class KubernetesPods implements AutoCloseable {
     if (to == null) {
       return;
     }
+    Agents agents = new Agents(cluster, to.member().members());
+    assignStandIns(to.member(), agents);
+    boolean joined = to.joined().isDone();
+    boolean current = own.isCurrent();
+    boolean serving = current && joined && !stopping;
+    boolean mayRelease = own.mayRelease(!serving && isTakenOver(own, to.member(), agents));
+    released = !serving && (released || mayRelease || shuttingDown);
+
+    // Freshness is read before the pods, so that no service is called complete with an older list.
+    Set<String> served = new TreeSet<>(serving ? Set.of(own.name) : Set.of());
     SortedSet<String> incomplete = new TreeSet<>();
-    // Read before the pods, so that no service is called complete with an older list.
-    boolean lost = watch.outOfContact().compareTo(times.grace()) > 0;
-    Optional<List<AnnotatedPod>> pods = watch.pods();
-    if (pods.isPresent()) {
-      PodReconciler.Outcome outcome = to.reconciler().reconcile(pods.get());
-      events.set(outcome.problems());
+    if (released || own.watch.hasList()) {
+      List<PodService> wanted = new ArrayList<>(released ? List.of() : own.services());
+      for (StandIn standIn : standIns.values()) {
+        if (standIn.isRunning()) {
+          if (standIn.node.isCurrent()) {
+            served.add(standIn.node.name);
+          } else {
+            incomplete.addAll(standIn.node.serviceNames());
+          }
+          wanted.addAll(standIn.node.services());
+        }
+      }
+      if (!joined) {
+        // A new instance waits for the catalog, from which it may inherit a maintenance.
+        wanted.removeIf(service -> to.member().registry().service(service.id()).isEmpty());
+      }
+      PodReconciler.Outcome outcome = to.reconciler().reconcile(wanted);
+      reports.set(outcome.problems(), outcome.openGates());
       incomplete.addAll(outcome.incomplete());
       storedServices = Set.of();
     }
-    if (lost) {
+    if (!current || handedOver.isDone()) {
       incomplete.addAll(storedServices);
       incomplete.addAll(services(to.reconciler().instances()));
     }
-    if (!incomplete.equals(announced) && !thread.isShutdown()) {
-      announce(to.incomplete(), new TreeSet<>(incomplete));
-      announced = incomplete;
+    announce(to.member(), Agents.tag(cluster, own.name, served), incomplete);
+
+    hasServed = hasServed || serving;
+    probeKubeletOnce();
+    if (stopping && (to.reconciler().instances().isEmpty() || !agents.hasPeerOf(own.name))) {
+      handedOver.complete(null);
     }
   }
 
-  /** Names as many as fit. */
-  private static void announce(Consumer<Set<String>> listener, NavigableSet<String> services) {
+  /** Begins to stand in for the nodes that are assigned to this agent, and ends it for others. */
+  private void assignStandIns(GossipNode member, Agents agents) {
+    List<String> assigned = agents.assignedTo(own.name);
+    for (StandIn standIn : standIns.values()) {
+      String node = standIn.node.name;
+      if (standIn.isDeleted()) {
+        for (String failed : agents.failedOn(node)) {
+          log.info("{} has left, because its node was deleted from Kubernetes", failed);
+          Futures.logFailure(member.forceLeave(failed, false));
+        }
+      }
+      boolean mayRelease = standIn.node.mayRelease(isTakenOver(standIn.node, member, agents));
+      boolean idle = !standIn.isRunning() && !assigned.contains(node);
+      if (mayRelease || idle || !agents.contains(node)) {
+        log.info("no longer standing in for the agent of {}", node);
+        standIns.remove(node);
+        standIn.close();
+      }
+    }
+    for (String node : assigned) {
+      if (!standIns.containsKey(node) && standIns.size() < STAND_INS_MAX && !thread.isShutdown()) {
+        log.info("standing in for the agent of {}, which is away", node);
+        standIns.put(node, new StandIn(node, server, times, passes::wake));
+      }
+    }
+  }
+
+  /**
+   * Returns whether another agent serves the node. Its instances may arrive after its tag, so they
+   * are compared too, unless this agent's own list is outdated.
+   */
+  private boolean isTakenOver(FollowedNode node, GossipNode member, Agents agents) {
+    return agents.isHandedOver(node.name, own.name)
+        && (!node.isCurrent()
+            || node.services().stream()
+                .flatMap(service -> member.registry().service(service.id()).stream())
+                .allMatch(registered -> hasCopy(member, registered.instance())));
+  }
+
+  private static boolean hasCopy(GossipNode member, ServiceInstance instance) {
+    return member.catalog().lookup(instance.service()).entries().stream()
+        .anyMatch(
+            entry ->
+                entry.instance().id().equals(instance.id())
+                    && !entry.node().name().equals(member.name()));
+  }
+
+  /** A kubelet that has never responded may use another port, so its silence proves nothing. */
+  private void probeKubeletOnce() {
+    if (!kubeletProbed && own.address().isPresent()) {
+      kubeletProbed = true;
+      OwnedThreads.daemon("paceline-pods-probe", () -> kubeletSeen = kubeletRuns()).start();
+    }
+  }
+
+  private boolean kubeletRuns() {
+    return own.address().map(Kubelet::runsAt).orElse(true);
+  }
+
+  /** Sets the member's tags. It names as many of the incomplete services as fit. */
+  private void announce(GossipNode member, String newTag, SortedSet<String> incomplete) {
+    if ((newTag.equals(tag) && incomplete.equals(announced)) || thread.isShutdown()) {
+      return;
+    }
+    NavigableSet<String> services = new TreeSet<>(incomplete);
     Set<String> omitted = new TreeSet<>();
     while (true) {
       try {
-        listener.accept(Set.copyOf(services));
+        Futures.logFailure(member.setIncompleteServices("kubernetes", Set.copyOf(services)));
+        Futures.logFailure(member.setReservedTag(Agents.TAG, newTag));
         break;
       } catch (IllegalArgumentException tooMany) {
         if (services.isEmpty()) {
@@ -183,6 +299,8 @@ public final class KubernetesPods implements AutoCloseable {
         omitted.add(services.pollLast());
       }
     }
+    tag = newTag;
+    announced = incomplete;
     if (!omitted.isEmpty()) {
       log.error(
           "could not tell the cluster that pods of {} may be missing: the member's tags are full",
@@ -194,16 +312,40 @@ public final class KubernetesPods implements AutoCloseable {
     return instances.stream().map(ServiceInstance::service).collect(Collectors.toSet());
   }
 
+  /** Returns whether the agent has listed and registered the pods of its node since its start. */
+  public boolean hasServed() {
+    return hasServed;
+  }
+
+  /**
+   * Hands the pods over to other agents, before this one stops. It blocks until they have taken
+   * over, for a few seconds at most. What remains is marked as incomplete, for the next run.
+   *
+   * @return false if the kubelet has ended. The node is then shutting down, and its pods are
+   *     deregistered
+   */
+  public boolean handOver() {
+    stopping = true;
+    ScheduledFuture<?> faster =
+        thread.scheduleWithFixedDelay(passes::wake, 0, PASS_MILLIS / 10, TimeUnit.MILLISECONDS);
+    shuttingDown = kubeletSeen && !kubeletRuns();
+    handedOver.completeOnTimeout(null, times.handOver().toMillis(), TimeUnit.MILLISECONDS).join();
+    faster.cancel(false);
+    shuttingDown = shuttingDown || (kubeletSeen && !kubeletRuns());
+    CompletableFuture.runAsync(this::pass, thread).join();
+    return !shuttingDown;
+  }
+
   /** The current state. */
   public Status status() {
     Target to = target;
     return new Status(
         to == null ? 0 : to.reconciler().instances().size(),
-        events.count(PodProblem.INVALID),
-        events.count(PodProblem.REFUSED),
-        watch.ignored(),
-        watch.failures(),
-        watch.outOfContact());
+        reports.count(PodProblem.INVALID),
+        reports.count(PodProblem.REFUSED),
+        own.watch.ignored(),
+        own.watch.failures(),
+        own.watch.outOfContact());
   }
 
   /** Stops following the pods. Their instances stay in the registry, for the next run. */
@@ -212,13 +354,14 @@ public final class KubernetesPods implements AutoCloseable {
     if (thread.isShutdown()) {
       return;
     }
-    if (target != null && watch.outOfContact().isZero()) {
+    if (target != null && own.watch.outOfContact().isZero()) {
       run.handOver(Instant.now());
     }
-    watchThread.interrupt();
+    own.close();
     thread.shutdownNow();
+    standIns.values().forEach(StandIn::close);
     passes.close();
-    events.close();
+    reports.close();
     server.close();
   }
 }

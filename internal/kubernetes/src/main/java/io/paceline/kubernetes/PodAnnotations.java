@@ -4,72 +4,108 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.kubernetes.PodResource.Port;
 import io.paceline.validation.DisplayText;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the annotations of a pod. They are described in docs/reference/kubernetes.md. */
+/**
+ * Reads the annotations of a pod, which docs/reference/kubernetes.md describes.
+ *
+ * <p>A service cannot be registered without a valid name, address and port. Any other mistake only
+ * causes a warning, so that it does not take a service out of the catalog. Not thread-safe.
+ */
 final class PodAnnotations {
   private static final String PREFIX = "paceline.io/";
   private static final String SERVICE = PREFIX + "service";
+  private static final String FURTHER_SERVICE = SERVICE + "-";
   private static final String PORT = PREFIX + "port";
+  private static final String SHARED = PREFIX + "shared";
+  private static final String ADDRESS = PREFIX + "address";
   private static final String TAGS = PREFIX + "tags";
   private static final String ATTRIBUTE = PREFIX + "attribute-";
+  private static final List<String> FIXED_KEYS = List.of(SERVICE, PORT, SHARED, ADDRESS, TAGS);
 
   /** Kubernetes allows 256 KiB, with which one pod could use up the room of its node. */
   private static final int CHARS_MAX = 4096;
+
+  private static final int SERVICES_MAX = 8;
 
   private static final Pattern LABEL = Pattern.compile("(?!-)[A-Za-z0-9_-]{1,63}(?<!-)");
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,4}");
 
   private final SortedMap<String, String> values = new TreeMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private final PodResource.Spec spec;
+  private final String namespace;
 
   PodAnnotations(PodResource pod) {
     spec = pod.spec;
+    namespace = pod.getMetadata().getNamespace();
     values.putAll(Optional.ofNullable(pod.getMetadata().getAnnotations()).orElse(Map.of()));
     values.keySet().removeIf(key -> !key.startsWith(PREFIX));
   }
 
-  boolean isEmpty() {
-    return values.isEmpty();
+  /**
+   * Returns an entry for each service of the pod: the empty string for {@code paceline.io/service},
+   * and {@code PORT} for each {@code paceline.io/service-PORT}.
+   */
+  List<String> services() {
+    List<String> services = new ArrayList<>(suffixesOf(FURTHER_SERVICE));
+    if (values.containsKey(SERVICE) || (services.isEmpty() && !values.isEmpty())) {
+      services.add(0, "");
+    }
+    if (services.size() > SERVICES_MAX) {
+      warnings.add("only the first %d services of a pod are registered".formatted(SERVICES_MAX));
+    }
+    return services.stream().limit(SERVICES_MAX).toList();
   }
 
   /**
-   * The name, port, transport, tags and attributes.
+   * Returns the name, port, transport, tags and attributes of one of the {@link #services}.
    *
    * @throws IllegalArgumentException naming the annotation and the rule
    */
-  ServiceInstance describe() {
-    requireKnownAndSmall();
-    Port port = port();
-    ServiceInstance.Builder instance =
-        ServiceInstance.builder(service())
-            .port(port.containerPort())
+  ServiceInstance describe(String service) {
+    requireSmall();
+    String key = service.isEmpty() ? SERVICE : FURTHER_SERVICE + service;
+    String name = name(key);
+    Port port = service.isEmpty() ? mainPort() : port(key, service);
+    ServiceInstance instance =
+        ServiceInstance.builder(name)
+            .port(number(port))
             .transport("UDP".equals(port.protocol()) ? Transport.UDP : Transport.TCP)
-            .tags(tags());
-    try {
-      return instance.attributes(attributes()).build();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(ATTRIBUTE + "KEY: " + e.getMessage(), e);
-    }
+            .build();
+    instance = ifValid(TAGS, instance, builder -> builder.tags(tags()));
+    instance = ifValid(ATTRIBUTE + "KEY", instance, builder -> builder.attributes(attributes()));
+    values.keySet().stream()
+        .filter(other -> !FIXED_KEYS.contains(other))
+        .filter(other -> !other.startsWith(ATTRIBUTE) && !other.startsWith(FURTHER_SERVICE))
+        .findFirst()
+        .ifPresent(unknown -> warnings.add(unknown + " is unknown, and is ignored"));
+    return instance;
   }
 
-  private void requireKnownAndSmall() {
-    int chars = 0;
-    for (Map.Entry<String, String> entry : values.entrySet()) {
-      String key = entry.getKey();
-      if (!List.of(SERVICE, PORT, TAGS).contains(key) && !key.startsWith(ATTRIBUTE)) {
-        throw new IllegalArgumentException(
-            "%s is unknown; use %s, %s, %s or %sKEY"
-                .formatted(key, SERVICE, PORT, TAGS, ATTRIBUTE));
-      }
-      chars += key.length() + entry.getValue().length();
-    }
+  /** Returns whether callers are to use the address of the node instead of the pod's. */
+  boolean usesNodeAddress() {
+    return "node".equals(values.get(ADDRESS));
+  }
+
+  /** Returns what was ignored or assumed in the earlier calls. */
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  private void requireSmall() {
+    int chars =
+        values.entrySet().stream().mapToInt(e -> e.getKey().length() + e.getValue().length()).sum();
     if (chars > CHARS_MAX) {
       throw new IllegalArgumentException(
           "the annotations %s* have %d characters, at most %d are allowed"
@@ -77,41 +113,94 @@ final class PodAnnotations {
     }
   }
 
-  private String service() {
-    String name = values.get(SERVICE);
+  /** Appends the namespace, so that one manifest in two namespaces makes two services. */
+  private String name(String key) {
+    String name = values.get(key);
     if (name == null) {
-      throw new IllegalArgumentException(SERVICE + " is missing");
+      throw new IllegalArgumentException(key + " is missing");
     }
+    requireLabel(key, name);
+    if (oneOf(SHARED, "false", "true").equals("true") || namespace.equals("default")) {
+      return name;
+    }
+    return requireLabel(key + " with the namespace", name + "-" + namespace);
+  }
+
+  private static String requireLabel(String key, String name) {
     if (!LABEL.matcher(name).matches()) {
-      throw invalid(SERVICE, name, "a DNS label: 1 to 63 letters, digits, '_' or inner '-'");
+      throw invalid(key, name, "a DNS label: 1 to 63 letters, digits, '_' or inner '-'");
     }
     return name;
   }
 
-  private Port port() {
-    List<Port> declared = ports(spec.containers()).toList();
-    String text = values.get(PORT);
-    if (text == null) {
-      if (declared.size() != 1) {
-        throw new IllegalArgumentException(
-            "%s is missing, and the containers declare %d ports instead of one"
-                .formatted(PORT, declared.size()));
-      }
-      return declared.get(0);
+  private String oneOf(String key, String byDefault, String other) {
+    String value = values.getOrDefault(key, byDefault);
+    if (!value.equals(byDefault) && !value.equals(other)) {
+      throw invalid(key, value, byDefault + " or " + other);
     }
+    return value;
+  }
+
+  private Port mainPort() {
+    String text = values.get(PORT);
+    if (text != null) {
+      return port(PORT, text);
+    }
+    List<Port> declared = ports(spec.containers()).toList();
+    if (declared.isEmpty()) {
+      throw new IllegalArgumentException(PORT + " is missing, and no container declares a port");
+    }
+    Port first = declared.get(0);
+    if (declared.size() > 1) {
+      warnings.add(
+          "%s is missing, so the first of %d ports is used: %d"
+              .formatted(PORT, declared.size(), first.containerPort()));
+    }
+    return first;
+  }
+
+  private Port port(String key, String text) {
+    List<Port> declared = ports(spec.containers()).toList();
     if (NUMBER.matcher(text).matches() && Integer.parseInt(text) <= 0xffff) {
       int number = Integer.parseInt(text);
       List<Port> same = declared.stream().filter(port -> port.containerPort() == number).toList();
-      return same.size() == 1 ? same.get(0) : new Port(null, number, null);
+      return same.stream()
+          .filter(port -> same.size() == 1 || !"UDP".equals(port.protocol()))
+          .findFirst()
+          .orElse(new Port(null, number, null, null));
     }
     return Stream.concat(declared.stream(), ports(spec.initContainers()))
         .filter(port -> text.equals(port.name()))
         .findFirst()
-        .orElseThrow(() -> invalid(PORT, text, "1 to 65535, or the name of a container's port"));
+        .orElseThrow(() -> invalid(key, text, "1 to 65535, or the name of a container's port"));
+  }
+
+  /** On the node, a pod can offer only a port that Kubernetes forwards to it. */
+  private int number(Port port) {
+    if (oneOf(ADDRESS, "pod", "node").equals("pod")) {
+      return port.containerPort();
+    }
+    Integer hostPort = port.hostPort();
+    if (hostPort == null) {
+      throw new IllegalArgumentException(
+          "%s is \"node\", but the port %d has no hostPort"
+              .formatted(ADDRESS, port.containerPort()));
+    }
+    return hostPort;
   }
 
   private static Stream<Port> ports(List<PodResource.Container> containers) {
     return containers.stream().flatMap(container -> container.ports().stream());
+  }
+
+  private ServiceInstance ifValid(
+      String key, ServiceInstance instance, UnaryOperator<ServiceInstance.Builder> addition) {
+    try {
+      return addition.apply(instance.toBuilder()).build();
+    } catch (IllegalArgumentException e) {
+      warnings.add(key + " is ignored: " + e.getMessage());
+      return instance;
+    }
   }
 
   private List<String> tags() {
@@ -123,13 +212,15 @@ final class PodAnnotations {
 
   private Map<String, String> attributes() {
     Map<String, String> attributes = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith(ATTRIBUTE)) {
-            attributes.put(key.substring(ATTRIBUTE.length()), value);
-          }
-        });
+    suffixesOf(ATTRIBUTE).forEach(key -> attributes.put(key, values.get(ATTRIBUTE + key)));
     return attributes;
+  }
+
+  private List<String> suffixesOf(String prefix) {
+    return values.keySet().stream()
+        .filter(key -> key.startsWith(prefix))
+        .map(key -> key.substring(prefix.length()))
+        .toList();
   }
 
   private static IllegalArgumentException invalid(String key, String value, String rule) {

@@ -1,5 +1,6 @@
 package io.paceline.kubernetes;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.RegisteredService;
@@ -39,19 +40,26 @@ final class PodReconciler {
    * The result of a pass.
    *
    * @param incomplete the services whose instances do not match their pods
+   * @param openGates the pods whose readiness gates wait, and whose services are all registered
    */
-  record Outcome(Set<PodProblem> problems, Set<String> incomplete) {}
+  record Outcome(Set<PodProblem> problems, Set<String> incomplete, Set<Pod> openGates) {}
 
-  private record Refusal(AnnotatedPod pod, String message, long retryAtNanos) {}
+  private record Refusal(PodService service, String message, long retryAtNanos) {}
 
   private final OriginRegistry registry;
+  private final ServiceCatalog catalog;
   private final BiPredicate<String, String> allows;
   private final Duration retry;
   private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private final Map<String, Refusal> refusals = new HashMap<>();
 
   /** {@code allows} says whether a namespace may register a service. */
-  PodReconciler(ServiceRegistry registry, BiPredicate<String, String> allows, Duration retry) {
+  PodReconciler(
+      ServiceRegistry registry,
+      ServiceCatalog catalog,
+      BiPredicate<String, String> allows,
+      Duration retry) {
+    this.catalog = catalog;
     this.registry = new OriginRegistry(registry, Origin.Kind.POD);
     this.allows = allows;
     this.retry = retry;
@@ -75,27 +83,29 @@ final class PodReconciler {
     return failed;
   }
 
-  Outcome reconcile(List<AnnotatedPod> pods) {
+  Outcome reconcile(List<PodService> services) {
     Set<PodProblem> problems = new HashSet<>();
     Set<String> wanted = new HashSet<>();
     Set<String> incomplete = new HashSet<>();
-    Map<AnnotatedPod, ServiceInstance> changed = new LinkedHashMap<>();
+    Map<PodService, ServiceInstance> changed = new LinkedHashMap<>();
     long now = System.nanoTime();
-    refusals.values().removeIf(old -> now - old.retryAtNanos() >= 0 || !pods.contains(old.pod()));
-    for (AnnotatedPod pod : pods) {
-      pod.invalid().ifPresent(why -> problems.add(PodProblem.of(pod, PodProblem.INVALID, why)));
+    refusals
+        .values()
+        .removeIf(old -> now - old.retryAtNanos() >= 0 || !services.contains(old.service()));
+    for (PodService service : services) {
+      problems.addAll(service.problems());
       try {
-        Optional<ServiceInstance> present = own(pod, registry.service(pod.id()));
-        Optional<ServiceInstance> instance = pod.instance(present);
-        if (instance.isPresent() && !refusals.containsKey(pod.id())) {
-          requireAllowed(pod, instance.get());
-          wanted.add(pod.id());
+        Optional<ServiceInstance> present = own(service, registry.service(service.id()));
+        Optional<ServiceInstance> instance = derive(service, present);
+        if (instance.isPresent() && !refusals.containsKey(service.id())) {
+          requireAllowed(service.pod(), instance.get());
+          wanted.add(service.id());
           if (!instance.equals(present)) {
-            changed.put(pod, instance.get());
+            changed.put(service, instance.get());
           }
         }
       } catch (IllegalArgumentException e) {
-        problems.add(PodProblem.of(pod, PodProblem.REFUSED, String.valueOf(e.getMessage())));
+        problems.add(refused(service, String.valueOf(e.getMessage())));
       }
     }
     // Removals first: they make room, and their addresses may be those of the new pods.
@@ -104,13 +114,26 @@ final class PodReconciler {
     // A refused change leaves the earlier instance, which may say that the pod is still ready.
     incomplete.addAll(remove(instance -> refusals.containsKey(instance.id())));
     for (Refusal refusal : refusals.values()) {
-      problems.add(PodProblem.of(refusal.pod(), PodProblem.REFUSED, refusal.message()));
-      refusal.pod().described().map(ServiceInstance::service).ifPresent(incomplete::add);
+      problems.add(refused(refusal.service(), refusal.message()));
+      refusal.service().described().map(ServiceInstance::service).ifPresent(incomplete::add);
     }
-    return new Outcome(problems, incomplete);
+    return new Outcome(problems, incomplete, openGates(services));
   }
 
-  private void requireAllowed(AnnotatedPod pod, ServiceInstance instance) {
+  private Set<Pod> openGates(List<PodService> services) {
+    Set<Pod> open = new HashSet<>();
+    services.stream().filter(PodService::gated).forEach(service -> open.add(service.pod()));
+    services.stream()
+        .filter(service -> own(service, registry.service(service.id())).isEmpty())
+        .forEach(unregistered -> open.remove(unregistered.pod()));
+    return open;
+  }
+
+  private static PodProblem refused(PodService service, String message) {
+    return new PodProblem(service.pod(), PodProblem.REFUSED, message);
+  }
+
+  private void requireAllowed(Pod pod, ServiceInstance instance) {
     if (!allows.test(pod.namespace(), instance.service())) {
       throw new IllegalArgumentException(
           "the agent does not allow namespace %s to register the service %s"
@@ -118,28 +141,30 @@ final class PodReconciler {
     }
   }
 
-  /** One change for each pod, so that a refusal concerns no other. Returns the failed services. */
-  private List<String> register(Map<AnnotatedPod, ServiceInstance> changed) {
-    Map<AnnotatedPod, CompletableFuture<?>> changes = new HashMap<>();
-    changed
-        .keySet()
-        .forEach(pod -> changes.put(pod, registry.change(pod.uid(), draft -> put(draft, pod))));
+  /** One change for each, so that a refusal concerns no other. Returns the failed services. */
+  private List<String> register(Map<PodService, ServiceInstance> changed) {
+    Map<PodService, CompletableFuture<?>> changes = new HashMap<>();
+    for (PodService service : changed.keySet()) {
+      changes.put(service, registry.change(service.pod().uid(), draft -> put(draft, service)));
+    }
     List<String> failed = new ArrayList<>();
     changed.forEach(
-        (pod, instance) -> {
-          Optional<Throwable> failure = failure(pod.id(), changes.getOrDefault(pod, Futures.DONE));
+        (service, instance) -> {
+          Optional<Throwable> failure =
+              failure(service.id(), changes.getOrDefault(service, Futures.DONE));
           failure.ifPresent(cause -> failed.add(instance.service()));
           if (failure.orElse(null) instanceof IllegalArgumentException limit) {
             long retryAt = System.nanoTime() + retry.toNanos();
-            refusals.put(pod.id(), new Refusal(pod, String.valueOf(limit.getMessage()), retryAt));
+            refusals.put(
+                service.id(), new Refusal(service, String.valueOf(limit.getMessage()), retryAt));
           }
         });
     return failed;
   }
 
   /** Derives the instance again within the change, so that a concurrent drain is not undone. */
-  private boolean put(RegistryDraft draft, AnnotatedPod pod) {
-    Optional<ServiceInstance> instance = pod.instance(own(pod, draft.service(pod.id())));
+  private boolean put(RegistryDraft draft, PodService service) {
+    Optional<ServiceInstance> instance = derive(service, own(service, draft.service(service.id())));
     instance.ifPresent(
         wanted ->
             draft.register(
@@ -148,8 +173,14 @@ final class PodReconciler {
     return instance.isPresent();
   }
 
-  private Optional<ServiceInstance> own(AnnotatedPod pod, Optional<RegisteredService> present) {
-    return present.filter(one -> registry.owns(pod.uid(), one)).map(RegisteredService::instance);
+  private Optional<ServiceInstance> derive(PodService service, Optional<ServiceInstance> own) {
+    return service.instance(own.or(() -> service.inheritedFrom(catalog)));
+  }
+
+  private Optional<ServiceInstance> own(PodService service, Optional<RegisteredService> present) {
+    return present
+        .filter(one -> registry.owns(service.pod().uid(), one))
+        .map(RegisteredService::instance);
   }
 
   private Optional<Throwable> failure(String id, CompletableFuture<?> change) {

@@ -28,25 +28,38 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 final class PodResource implements HasMetadata, Namespaced {
   private ObjectMeta metadata = new ObjectMeta();
 
-  @JsonProperty Spec spec = new Spec(List.of(), List.of());
-  @JsonProperty Status status = new Status(null, List.of(), List.of());
+  @JsonProperty Spec spec = new Spec(List.of(), List.of(), List.of());
+  @JsonProperty Status status = new Status(null, List.of(), List.of(), List.of());
 
   @JsonIgnoreProperties(ignoreUnknown = true)
   record Spec(
       @JsonSetter(nulls = Nulls.AS_EMPTY) List<Container> containers,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Container> initContainers) {}
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Container> initContainers,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<ReadinessGate> readinessGates) {}
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record ReadinessGate(String conditionType) {}
 
   @JsonIgnoreProperties(ignoreUnknown = true)
   record Container(@JsonSetter(nulls = Nulls.AS_EMPTY) List<Port> ports) {}
 
   @JsonIgnoreProperties(ignoreUnknown = true)
-  record Port(@Nullable String name, int containerPort, @Nullable String protocol) {}
+  record Port(
+      @Nullable String name,
+      int containerPort,
+      @Nullable Integer hostPort,
+      @Nullable String protocol) {}
 
   @JsonIgnoreProperties(ignoreUnknown = true)
   record Status(
       @Nullable String phase,
       @JsonSetter(nulls = Nulls.AS_EMPTY) List<Condition> conditions,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Address> podIPs) {}
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Address> podIPs,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Address> hostIPs) {
+    boolean isTrue(String condition) {
+      return conditions.contains(new Condition(condition, "True"));
+    }
+  }
 
   @JsonIgnoreProperties(ignoreUnknown = true)
   record Condition(String type, String status) {}

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param grace how long the API server may fail before the services are marked as unknown
  * @param backoffMax the longest pause between two attempts to list
  * @param retry the pause before a refused registration or a failed event is repeated
+ * @param overlap how long an agent keeps the instances that another agent has taken over
+ * @param handOver how long an agent that stops waits for a stand-in
  */
 record PodTimes(
     Duration watch,
@@ -21,7 +23,9 @@ record PodTimes(
     Duration firstList,
     Duration grace,
     Duration backoffMax,
-    Duration retry) {
+    Duration retry,
+    Duration overlap,
+    Duration handOver) {
   static final PodTimes DEFAULT =
       new PodTimes(
           Duration.ofSeconds(15),
@@ -30,5 +34,7 @@ record PodTimes(
           Duration.ofSeconds(10),
           Duration.ofSeconds(5),
           Duration.ofSeconds(5),
-          Duration.ofSeconds(30));
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(6));
 }

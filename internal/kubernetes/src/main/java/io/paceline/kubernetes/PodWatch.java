@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of the node's annotated pods (client-go: {@code Reflector}). It lists them, follows
+ * Keeps a copy of one node's annotated pods (client-go: {@code Reflector}). It lists them, follows
  * them with a series of short watches, and lists again after any failure. The client's informer
  * would not notice a silently dead connection for minutes, nor tell when it is out of contact.
  *
@@ -37,6 +36,7 @@ final class PodWatch implements Runnable {
   /** The server's end of a watch brings a bookmark, which keeps the resource version usable. */
   private static final Duration END_MARGIN = Duration.ofSeconds(1);
 
+  private final String node;
   private final ApiServer server;
   private final PodTimes times;
   private final Runnable onChange;
@@ -46,7 +46,7 @@ final class PodWatch implements Runnable {
 
   // Guarded by this.
   private final TokenBucket limitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
-  private Map<String, AnnotatedPod> pods = new HashMap<>();
+  private Map<String, List<PodService>> pods = new HashMap<>();
   private String version = "";
   private @Nullable Events current;
   private boolean inContact;
@@ -58,16 +58,20 @@ final class PodWatch implements Runnable {
   private boolean announceContact = true;
 
   /** Calls {@code onChange}, which must not block, after each change of the pods. */
-  PodWatch(ApiServer server, PodTimes times, Runnable onChange) {
+  PodWatch(String node, ApiServer server, PodTimes times, Runnable onChange) {
+    this.node = node;
     this.server = server;
     this.times = times;
     this.onChange = onChange;
     this.backoff = Backoff.withEqualJitter(BACKOFF_FIRST, times.backoffMax(), new Random());
   }
 
-  /** The last known pods; absent before the first list. */
-  synchronized Optional<List<AnnotatedPod>> pods() {
-    return listed.getCount() > 0 ? Optional.empty() : Optional.of(List.copyOf(pods.values()));
+  synchronized List<PodService> services() {
+    return pods.values().stream().flatMap(List::stream).toList();
+  }
+
+  boolean hasList() {
+    return listed.getCount() == 0;
   }
 
   void awaitFirstList() throws InterruptedException {
@@ -108,8 +112,8 @@ final class PodWatch implements Runnable {
   }
 
   private void list() throws IOException, InterruptedException {
-    Map<String, AnnotatedPod> found = new HashMap<>();
-    String at = server.list(pod -> put(found, pod, AnnotatedPod.of(pod)));
+    Map<String, List<PodService>> found = new HashMap<>();
+    String at = server.list(node, pod -> put(found, pod, PodService.of(pod)));
     synchronized (this) {
       pods = found;
       version = at;
@@ -123,7 +127,7 @@ final class PodWatch implements Runnable {
     while (true) {
       long start = System.nanoTime();
       Events events = new Events();
-      Watch watch = server.watch(switchTo(events), events);
+      Watch watch = server.watch(node, switchTo(events), events);
       try {
         gainContact();
         var unused =
@@ -149,9 +153,10 @@ final class PodWatch implements Runnable {
     synchronized (this) {
       inContact = true;
     }
+    onChange.run();
     if (announceContact) {
       announceContact = false;
-      log.info("following the pods of this node");
+      log.info("following the pods of the node {}", node);
     }
   }
 
@@ -175,16 +180,16 @@ final class PodWatch implements Runnable {
   }
 
   private synchronized void put(
-      Map<String, AnnotatedPod> into, PodResource pod, Optional<AnnotatedPod> kept) {
-    String id = AnnotatedPod.id(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+      Map<String, List<PodService>> into, PodResource pod, List<PodService> kept) {
+    String id = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
     if (kept.isEmpty()) {
       into.remove(id);
     } else if (into.size() < PODS_MAX || into.containsKey(id)) {
-      into.put(id, kept.get());
+      into.put(id, kept);
     } else {
       ignored++;
       if (limitLogs.tryTake(System.nanoTime())) {
-        log.error("ignoring {}: this node has more than {} annotated pods", id, PODS_MAX);
+        log.error("ignoring {}: {} has more than {} annotated pods", id, node, PODS_MAX);
       }
     }
   }
@@ -200,7 +205,7 @@ final class PodWatch implements Runnable {
           return;
         }
         if (action != Action.BOOKMARK) {
-          put(pods, pod, action == Action.DELETED ? Optional.empty() : AnnotatedPod.of(pod));
+          put(pods, pod, action == Action.DELETED ? List.of() : PodService.of(pod));
         }
         version = pod.getMetadata().getResourceVersion();
       }

@@ -1,6 +1,7 @@
 package io.paceline.kubernetes;
 
 import io.paceline.validation.Names;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ public record PodsConfig(
 
   /** Throws {@link IllegalArgumentException} naming the invalid value and the rule. */
   public PodsConfig {
-    if (!NODE.matcher(node).matches()) {
+    if (!isNodeName(node)) {
       throw new IllegalArgumentException(
           "the Kubernetes node (\"" + node + "\") must be a DNS name in lower case");
     }
@@ -41,6 +42,15 @@ public record PodsConfig(
             "could not read " + account.resolve(file) + "; is the service account mounted?");
       }
     }
+  }
+
+  static boolean isNodeName(String name) {
+    return NODE.matcher(name).matches();
+  }
+
+  /** Identifies the Kubernetes cluster by its authority, because gossip may span several. */
+  String cluster() throws IOException {
+    return Agents.digest(Files.readString(account.resolve("ca.crt")));
   }
 
   boolean allows(String namespace, String service) {

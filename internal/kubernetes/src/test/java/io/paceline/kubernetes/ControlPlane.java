@@ -130,6 +130,24 @@ final class ControlPlane implements AutoCloseable {
         .toList();
   }
 
+  /** The types of a pod's conditions that are true. */
+  List<String> conditions(TestPod pod) throws IOException, InterruptedException {
+    return json(send("GET", url(PODS + "/" + pod.name), "", ""))
+        .at("/status/conditions")
+        .valueStream()
+        .filter(condition -> condition.path("status").asString().equals("True"))
+        .map(condition -> condition.path("type").asString())
+        .toList();
+  }
+
+  void createNode(String name) throws IOException, InterruptedException {
+    post("/api/v1/nodes", "metadata: {name: " + name + "}");
+  }
+
+  void deleteNode(String name) throws IOException, InterruptedException {
+    send("DELETE", url("/api/v1/nodes/" + name), "", "");
+  }
+
   /** Discards the history, so that a watch from an earlier version gets 410 Gone. */
   void compact() throws IOException, InterruptedException {
     JsonNode latest = post(ACCOUNTS, "metadata: {generateName: latest}");

@@ -6,21 +6,27 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
@@ -47,6 +53,7 @@ class KubernetesPodsTest {
   private ApiServerPath network;
   private GossipNode member;
   private KubernetesPods pods;
+  private final List<AutoCloseable> others = new ArrayList<>();
 
   @BeforeAll
   static void startControlPlane() throws Exception {
@@ -67,8 +74,11 @@ class KubernetesPodsTest {
   }
 
   @AfterEach
-  void stopAll() throws IOException {
+  void stopAll() throws Exception {
     stop();
+    for (AutoCloseable other : others) {
+      other.close();
+    }
     network.close();
   }
 
@@ -79,7 +89,7 @@ class KubernetesPodsTest {
             config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), bootId);
     member =
         GossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDirectory(data).build());
-    pods.registerIn(member.registry(), services -> member.setIncompleteServices("pods", services));
+    pods.registerIn(member);
     member.startGossip();
   }
 
@@ -90,7 +100,15 @@ class KubernetesPodsTest {
 
   private PodTimes times(Duration request, Duration list) {
     return new PodTimes(
-        ofSeconds(1), request, list, firstList, ofMillis(1), ofMillis(200), PATIENCE);
+        ofSeconds(1),
+        request,
+        list,
+        firstList,
+        ofMillis(1),
+        ofMillis(200),
+        PATIENCE,
+        ofMillis(500),
+        PATIENCE);
   }
 
   /** Starts, and waits for the first watch. */
@@ -242,9 +260,9 @@ class KubernetesPodsTest {
     start();
     try (ApiServer server =
         new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
-      FutureTask<String> list = new FutureTask<>(() -> server.list(pod -> {}));
+      FutureTask<String> list = new FutureTask<>(() -> server.list(node, pod -> {}));
       // Leaves a connection open, so that the time limit of connecting plays no part.
-      Awaitility.await().ignoreExceptions().until(() -> !server.list(pod -> {}).isEmpty());
+      Awaitility.await().ignoreExceptions().until(() -> !server.list(node, pod -> {}).isEmpty());
 
       api.freezeStorage(true);
       try {
@@ -299,6 +317,7 @@ class KubernetesPodsTest {
     start("boot-2");
     assertThat(web().entries()).isEmpty();
     await(() -> web().isUnknown());
+    assertThat(pods.hasServed()).isFalse();
 
     network.repair();
     await(() -> shows(pod));
@@ -320,5 +339,174 @@ class KubernetesPodsTest {
     start("boot-1");
 
     assertThat(shows(kept)).isTrue();
+  }
+
+  @Test
+  void a_readiness_gate_opens_when_its_pod_is_registered() throws Exception {
+    TestPod refused = pod("refused").gated().annotate("service", "billing");
+    TestPod registered = pod("registered").gated();
+    api.create(refused);
+    api.create(registered);
+
+    start();
+
+    await(() -> api.conditions(registered).contains("paceline.io/registered"));
+    assertThat(api.conditions(registered)).contains("Ready");
+    assertThat(api.conditions(refused)).containsExactly("Ready");
+  }
+
+  // In the following tests, the member under test stands in for the agent of another node.
+
+  /** Another node with one pod. A listening socket plays its kubelet. */
+  private final class OtherNode implements AutoCloseable {
+    final String name = node + "-other";
+    final String address = "127.0.54." + nodes;
+    final ServerSocket kubelet =
+        new ServerSocket(Kubelet.PORT, 1000, InetAddress.getByName(address));
+    final ApiServerPath path = new ApiServerPath(api.port);
+    final TestPod first = create("first");
+    GossipNode agent;
+    KubernetesPods agentPods;
+
+    OtherNode() throws Exception {
+      others.add(this);
+      api.createNode(name);
+      start();
+      startAgent();
+      await(() -> shows(first));
+    }
+
+    TestPod create(String podName) throws Exception {
+      TestPod pod = pod(podName).node(name).nodeAddress(address);
+      api.create(pod);
+      return pod;
+    }
+
+    void startAgent() throws IOException {
+      URI server = URI.create("https://127.0.0.1:" + path.port() + "/");
+      PodsConfig config =
+          new PodsConfig(name, server, directory, List.of("default:web"), Optional.empty());
+      agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
+      String seed = "127.0.0.1:" + member.address().getPort();
+      agent =
+          GossipNode.bind(
+              GossipConfig.local(name).bind("127.0.0.1", 0).seeds(List.of(seed)).build());
+      agentPods.registerIn(agent);
+      agent.startGossip();
+    }
+
+    void killAgent() {
+      agentPods.close();
+      agent.abort();
+    }
+
+    @Override
+    public void close() throws IOException {
+      killAgent();
+      kubelet.close();
+      path.close();
+    }
+  }
+
+  private boolean onlyOwnerIs(String owner) {
+    return web().entries().stream().map(e -> e.node().name()).toList().equals(List.of(owner));
+  }
+
+  @Test
+  void pods_are_followed_without_a_gap_while_their_agent_is_replaced() throws Exception {
+    OtherNode other = new OtherNode();
+    List<ServiceView> views = new CopyOnWriteArrayList<>();
+    member.catalog().watchAll(snapshot -> views.add(snapshot.service("web")));
+
+    assertThat(other.agentPods.handOver()).isTrue();
+    await(() -> onlyOwnerIs(node));
+    other.killAgent();
+    TestPod second = other.create("second");
+    await(() -> shows(other.first, second));
+    api.delete(other.first, 0);
+    await(() -> shows(second));
+    other.startAgent();
+    await(() -> onlyOwnerIs(other.name));
+
+    assertThat(views).isNotEmpty().noneMatch(view -> view.entries().isEmpty());
+  }
+
+  @Test
+  void maintenance_outlasts_the_handover_in_both_directions() throws Exception {
+    OtherNode other = new OtherNode();
+    other
+        .agent
+        .registry()
+        .change(
+            draft -> {
+              draft.beginMaintenance("pod:default:" + other.first.name, "");
+              return null;
+            })
+        .join();
+    await(() -> only().health() == HealthStatus.CRITICAL);
+
+    other.agentPods.handOver();
+    other.killAgent();
+    other.startAgent();
+
+    await(() -> onlyOwnerIs(other.name));
+    assertThat(only().checks()).anyMatch(CheckReport::isMaintenance);
+  }
+
+  @Test
+  void the_pods_of_a_killed_agent_are_offered_as_long_as_their_kubelet_runs() throws Exception {
+    OtherNode other = new OtherNode();
+
+    other.killAgent();
+    await(() -> onlyOwnerIs(node));
+
+    other.kubelet.close();
+    await(() -> web().entries().isEmpty());
+  }
+
+  @Test
+  void an_agent_that_has_lost_the_api_server_gives_up_its_outdated_pods() throws Exception {
+    OtherNode other = new OtherNode();
+
+    other.path.cut();
+    api.delete(other.first, 0);
+    TestPod second = other.create("second");
+    await(() -> shows(second) && web().freshness().isCurrent());
+
+    other.path.repair();
+    await(() -> onlyOwnerIs(other.name));
+  }
+
+  @Test
+  void pods_that_no_agent_can_take_over_stay_but_are_not_current() throws Exception {
+    OtherNode other = new OtherNode();
+    network.cut();
+    await(() -> !pods.status().outOfContact().isZero());
+
+    other.agentPods.handOver();
+
+    await(() -> !web().freshness().isCurrent());
+    assertThat(shows(other.first)).isTrue();
+  }
+
+  @Test
+  void an_agent_that_stops_after_its_kubelet_deregisters_the_pods() throws Exception {
+    OtherNode other = new OtherNode();
+    other.kubelet.accept().close(); // the agent has seen that the kubelet runs
+    other.kubelet.close();
+
+    assertThat(other.agentPods.handOver()).isFalse();
+
+    await(() -> web().entries().isEmpty());
+  }
+
+  @Test
+  void the_failed_agent_of_a_deleted_node_has_left() throws Exception {
+    OtherNode other = new OtherNode();
+
+    api.deleteNode(other.name);
+    other.close();
+
+    await(() -> member.member(other.name).orElseThrow().status() == MemberStatus.LEFT);
   }
 }

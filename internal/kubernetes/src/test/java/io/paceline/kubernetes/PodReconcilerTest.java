@@ -48,7 +48,10 @@ class PodReconcilerTest {
     registry = node.registry();
     reconciler =
         new PodReconciler(
-            registry, allowing("default:web*", "shop:*")::allows, Duration.ofHours(1));
+            registry,
+            node.catalog(),
+            allowing("default:web*", "shop:*")::allows,
+            Duration.ofHours(1));
   }
 
   @AfterEach
@@ -147,9 +150,20 @@ class PodReconcilerTest {
     assertThat(ids()).containsExactlyInAnyOrder("pod:default:web-1", "pod:shop:owner");
     assertThat(outcome.problems())
         .singleElement()
-        .returns("thief", PodProblem::pod)
+        .returns("thief", problem -> problem.pod().name())
         .returns(PodProblem.REFUSED, PodProblem::reason);
     assertThat(outcome.incomplete()).as("nor can it make the name unknown").isEmpty();
+  }
+
+  @Test
+  void a_gate_opens_only_when_all_services_of_its_pod_are_registered() {
+    web.gated().annotate("service-9000", "billing");
+    assertThat(reconcile(web).openGates()).isEmpty();
+
+    web.annotate("service-9000", "web-admin");
+    assertThat(reconcile(web, new TestPod("ungated", "web")).openGates())
+        .extracting(Pod::name)
+        .containsExactly("web-1");
   }
 
   @Test

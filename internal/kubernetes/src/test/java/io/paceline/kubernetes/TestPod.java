@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,6 +36,22 @@ final class TestPod {
 
   TestPod port(String portName, int number, String protocol) {
     ports.add(Map.of("name", portName, "containerPort", number, "protocol", protocol));
+    return this;
+  }
+
+  TestPod hostPort(int number, int hostPort) {
+    ports.add(Map.of("containerPort", number, "hostPort", hostPort));
+    return this;
+  }
+
+  TestPod nodeAddress(String ip) {
+    status.put("hostIP", ip);
+    status.put("hostIPs", List.of(Map.of("ip", ip)));
+    return this;
+  }
+
+  TestPod gated() {
+    spec.put("readinessGates", List.of(Map.of("conditionType", "paceline.io/registered")));
     return this;
   }
 
@@ -82,8 +97,8 @@ final class TestPod {
   }
 
   /** As the agent reads it. */
-  Optional<AnnotatedPod> read() {
+  List<PodService> read() {
     metadata.putIfAbsent("uid", "uid-of-" + name);
-    return AnnotatedPod.of(ApiServer.serialization().unmarshal(json(), PodResource.class));
+    return PodService.of(ApiServer.serialization().unmarshal(json(), PodResource.class));
   }
 }

@@ -183,7 +183,9 @@ public final class Agent implements AutoCloseable {
             .checkTargets(options.checkTargets())
             .gossip(node)
             .routes(new AgentProcessApi(this::reload, this::leave)::addTo)
-            .routes(new MetricsApi(node, paceline.catalog(), this::otherMetrics)::addTo)
+            .routes(
+                new MetricsApi(node, paceline.catalog(), this::otherMetrics, pods::isLoading)
+                    ::addTo)
             .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)
             .routes(new OverviewApi(paceline.catalog(), node.catalog(), domain)::addTo)
@@ -315,6 +317,16 @@ public final class Agent implements AutoCloseable {
     }
     done.complete(null);
     left.countDown();
+  }
+
+  /**
+   * Lets other agents take over the pods of this Kubernetes node, if the agent registers pods. It
+   * blocks for a few seconds at most.
+   *
+   * @return false if the node itself is shutting down, so that the agent should leave
+   */
+  public boolean handOverPods() {
+    return pods.handOver();
   }
 
   /**

@@ -27,14 +27,21 @@ final class AgentPods implements AutoCloseable {
   /** If it is off, this removes the pods of an earlier run, which nothing would keep current. */
   void registerIn(Paceline paceline) {
     if (pods != null) {
-      pods.registerIn(
-          paceline.registry(),
-          services ->
-              Futures.logFailure(paceline.node().setIncompleteServices("kubernetes", services)));
+      pods.registerIn(paceline.node());
       return;
     }
     Futures.logFailure(
         new OriginRegistry(paceline.registry(), Origin.Kind.POD).deregisterRestored());
+  }
+
+  /** Returns whether the agent has yet to read the pods of its node for the first time. */
+  boolean isLoading() {
+    return pods != null && !pods.hasServed();
+  }
+
+  /** Blocks as {@link KubernetesPods#handOver} does, and returns its result. */
+  boolean handOver() {
+    return pods == null || pods.handOver();
   }
 
   List<Metric> metrics() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,13 +26,20 @@ public final class MetricsApi {
   private final GossipNode node;
   private final ServiceCatalog catalog;
   private final Supplier<List<Metric>> others;
+  private final BooleanSupplier loadingPods;
 
   /**
    * Shows the metrics of the node, and those of the other components.
    *
    * @param catalog the one that clients read, with all its sources
+   * @param loadingPods whether the pods of the Kubernetes node have yet to be read
    */
-  public MetricsApi(GossipNode node, ServiceCatalog catalog, Supplier<List<Metric>> others) {
+  public MetricsApi(
+      GossipNode node,
+      ServiceCatalog catalog,
+      Supplier<List<Metric>> others,
+      BooleanSupplier loadingPods) {
+    this.loadingPods = loadingPods;
     this.node = node;
     this.catalog = catalog;
     this.others = others;
@@ -47,6 +55,9 @@ public final class MetricsApi {
 
   /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
+    if (loadingPods.getAsBoolean()) {
+      return HttpReply.text(503, "waiting for the list of this node's pods from the API server\n");
+    }
     Freshness freshness = catalog.snapshot().sourceFreshness();
     if (!freshness.isUnknown() && !node.wan().isReady()) {
       return HttpReply.text(

@@ -61,7 +61,7 @@ final class ShutdownSignal {
   }
 
   private void end(Agent agent) {
-    if (leave) {
+    if (leave || !agent.handOverPods()) {
       agent.leave().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
     } else {
       LoggerFactory.getLogger(ShutdownSignal.class).info("stopping without leaving the cluster");

@@ -75,10 +75,10 @@ export const memberTable = (members, distance, all) =>
 
 const roundTrip = (seconds) => (seconds === undefined ? '–' : milliseconds(seconds));
 
-/** `pl` is the catalog's protocol version, `pl_agent` marks an agent, `pl_wan…` elects gateways: of no interest to people. */
+/** `pl` is the catalog's protocol version, `pl_agent` marks an agent, `pl_pods` lists Kubernetes nodes, `pl_wan…` elects gateways: of no interest to people. */
 export const memberTags = ({ tags: all }) =>
   Object.entries(all)
-    .filter(([key]) => key !== 'pl' && key !== 'pl_agent' && !key.startsWith('pl_wan'))
+    .filter(([key]) => key !== 'pl' && key !== 'pl_agent' && key !== 'pl_pods' && !key.startsWith('pl_wan'))
     .map(([key, value]) => `${key}=${value}`);
 
 /** Where and when the last instance of a service that is down was seen. */

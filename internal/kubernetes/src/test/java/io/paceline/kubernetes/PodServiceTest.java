@@ -1,6 +1,7 @@
 package io.paceline.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
@@ -8,6 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.testing.Promise;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -15,21 +17,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AnnotatedPodTest {
+class PodServiceTest {
   private static final String DEADLINE = "2030-01-01T00:00:30Z";
 
   private final TestPod pod = new TestPod("web-1", "web");
 
   private Optional<ServiceInstance> instance() {
-    return pod.read().flatMap(read -> read.instance(Optional.empty()));
+    return after(Optional.empty());
   }
 
   private Optional<ServiceInstance> after(Optional<ServiceInstance> present) {
-    return pod.read().flatMap(read -> read.instance(present));
+    return pod.read().stream().findFirst().flatMap(read -> read.instance(present));
   }
 
   private String invalid() {
-    return pod.read().orElseThrow().invalid().orElseThrow();
+    return problem(PodProblem.INVALID);
+  }
+
+  private String problem(String reason) {
+    List<PodProblem> problems = pod.read().get(0).problems();
+    assertThat(problems).extracting(PodProblem::reason).containsExactly(reason);
+    return problems.get(0).message();
   }
 
   @Test
@@ -59,10 +67,64 @@ class AnnotatedPodTest {
   }
 
   @Test
-  void one_of_several_ports_must_be_chosen() {
+  void of_several_ports_the_first_is_used_with_a_warning() {
     pod.port("admin", 9000, "TCP");
 
-    assertThat(invalid()).contains("paceline.io/port is missing", "2 ports");
+    assertThat(instance().orElseThrow().port()).isEqualTo(8080);
+    assertThat(problem(PodProblem.WARNING)).contains("paceline.io/port is missing", "2 ports");
+  }
+
+  @Test
+  void a_misspelt_annotation_is_ignored_with_a_warning() {
+    pod.annotate("tag", "v2");
+
+    assertThat(instance()).isPresent();
+    assertThat(problem(PodProblem.WARNING)).startsWith("paceline.io/tag is unknown");
+  }
+
+  @Test
+  void each_further_port_can_be_a_service_and_an_invalid_one_harms_no_other() {
+    pod.port("admin", 9000, "TCP").annotate("port", "http");
+    pod.annotate("service-admin", "web-admin").annotate("service-none", "lost");
+
+    assertThat(pod.read().stream().flatMap(read -> read.instance(Optional.empty()).stream()))
+        .extracting(ServiceInstance::id, ServiceInstance::service, ServiceInstance::port)
+        .containsExactly(
+            tuple("pod:default:web-1", "web", 8080),
+            tuple("pod:default:web-1:admin", "web-admin", 9000));
+  }
+
+  @Test
+  void a_pod_has_at_most_eight_services() {
+    for (int port = 1; port <= 20; port++) {
+      pod.annotate("service-" + port, "s" + port);
+    }
+
+    assertThat(pod.read()).hasSize(8);
+    assertThat(problem(PodProblem.WARNING)).contains("first 8");
+  }
+
+  @Test
+  void the_name_ends_with_the_namespace_unless_the_service_is_shared() {
+    pod.metadata("namespace", "staging");
+    assertThat(instance().orElseThrow().service()).isEqualTo("web-staging");
+
+    pod.annotate("service", "x".repeat(60));
+    assertThat(invalid()).startsWith("paceline.io/service with the namespace");
+
+    pod.annotate("service", "web").annotate("shared", "true");
+    assertThat(instance().orElseThrow().service()).isEqualTo("web");
+  }
+
+  @Test
+  @Promise("H1")
+  void on_the_address_of_its_node_a_pod_offers_only_a_host_port() {
+    pod.nodeAddress("192.0.2.7").annotate("address", "node");
+    assertThat(invalid()).contains("8080 has no hostPort");
+
+    pod.hostPort(9000, 19000).annotate("port", "9000");
+    assertThat(instance().orElseThrow().address()).contains("192.0.2.7");
+    assertThat(instance().orElseThrow().port()).isEqualTo(19000);
   }
 
   @ParameterizedTest
@@ -72,6 +134,7 @@ class AnnotatedPodTest {
     "port,0",
     "port,65536",
     "port,https",
+    "shared,yes",
     "address,192.0.2.1"
   })
   @Promise("H1")
@@ -85,7 +148,8 @@ class AnnotatedPodTest {
   @Test
   void annotations_and_attributes_have_a_size_limit() {
     pod.annotate("attribute-a", "x".repeat(300));
-    assertThat(invalid()).startsWith("paceline.io/attribute-");
+    assertThat(problem(PodProblem.WARNING)).startsWith("paceline.io/attribute-");
+    assertThat(instance()).isPresent();
 
     pod.without("attribute-a").annotate("tags", "x".repeat(4096));
     assertThat(invalid()).contains("at most 4096");

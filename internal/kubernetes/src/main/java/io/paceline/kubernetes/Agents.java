@@ -1,0 +1,116 @@
+package io.paceline.kubernetes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The agents of one Kubernetes cluster, as gossip shows them, and which of them is responsible for
+ * each node. That is the node's own agent while it serves the node. Otherwise it is a
+ * <i>stand-in</i>, chosen among the serving agents by rendezvous hashing (Thaler and Ravishankar,
+ * 1998), so all members choose the same one without a message.
+ *
+ * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
+ * whose pods it has registered and keeps current. Tags are small, so it has digests of their names.
+ */
+final class Agents {
+  static final String TAG = "pl_pods";
+
+  private record Agent(Member member, String node, String served) {
+    boolean serves(String someNode) {
+      return member.status() == MemberStatus.ALIVE
+          && !member.suspect()
+          && !member.crashed()
+          && served.contains(digest(someNode));
+    }
+  }
+
+  private final Map<String, Agent> serving = new HashMap<>();
+  private final List<Agent> away = new ArrayList<>();
+
+  Agents(String cluster, List<Member> members) {
+    for (Member member : members) {
+      String[] tag = member.tags().getOrDefault(TAG, "").split(":", -1);
+      if (tag.length == 3
+          && tag[0].equals(cluster)
+          && PodsConfig.isNodeName(tag[1])
+          && member.status() != MemberStatus.LEFT) {
+        Agent agent = new Agent(member, tag[1], tag[2]);
+        if (agent.serves(agent.node)) {
+          serving.put(agent.node, agent);
+        } else {
+          away.add(agent);
+        }
+      }
+    }
+    away.removeIf(agent -> serving.containsKey(agent.node));
+  }
+
+  static String tag(String cluster, String node, Collection<String> served) {
+    String digests = served.stream().map(Agents::digest).sorted().collect(Collectors.joining(","));
+    return cluster + ":" + node + ":" + digests;
+  }
+
+  /** Returns eight hexadecimal digits that depend only on the text. */
+  static String digest(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().substring(0, 8);
+  }
+
+  /** Returns the nodes for which the agent of {@code node} is the stand-in. */
+  List<String> assignedTo(String node) {
+    return away.stream()
+        .map(Agent::node)
+        .distinct()
+        .filter(other -> responsibleFor(other).filter(a -> a.node.equals(node)).isPresent())
+        .toList();
+  }
+
+  /** Returns whether the agent that is responsible for a node serves it, and is not this one. */
+  boolean isHandedOver(String node, String thisNode) {
+    return responsibleFor(node).filter(a -> !a.node.equals(thisNode) && a.serves(node)).isPresent();
+  }
+
+  /** Returns whether an agent of another node could stand in. */
+  boolean hasPeerOf(String node) {
+    return serving.keySet().stream().anyMatch(other -> !other.equals(node));
+  }
+
+  /** Returns whether the node has an agent that has not left. */
+  boolean contains(String node) {
+    return serving.containsKey(node) || away.stream().anyMatch(agent -> agent.node.equals(node));
+  }
+
+  /** Returns the names of the node's agents that were declared dead. */
+  List<String> failedOn(String node) {
+    return away.stream()
+        .filter(agent -> agent.node.equals(node) && agent.member.status() == MemberStatus.FAILED)
+        .map(agent -> agent.member.name())
+        .toList();
+  }
+
+  private Optional<Agent> responsibleFor(String node) {
+    return Optional.ofNullable(serving.get(node))
+        .or(
+            () ->
+                serving.values().stream()
+                    .max(
+                        Comparator.comparingLong((Agent agent) -> weight(agent.node, node))
+                            .thenComparing(Agent::node)));
+  }
+
+  /** Mixes two hash codes with a step of SplitMix64. */
+  private static long weight(String standIn, String node) {
+    long z = (((long) standIn.hashCode() << 32) + node.hashCode()) * 0x9e3779b97f4a7c15L;
+    return (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
+  }
+}

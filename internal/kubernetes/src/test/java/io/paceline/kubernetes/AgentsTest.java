@@ -1,0 +1,65 @@
+package io.paceline.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AgentsTest {
+  private static Member.Builder agent(String cluster, String node, String... served) {
+    return Member.builder(node, new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946))
+        .tags(Map.of(Agents.TAG, Agents.tag(cluster, node, List.of(served))));
+  }
+
+  private static Agents agents(Member.Builder... members) {
+    return new Agents("k", List.of(members).stream().map(Member.Builder::build).toList());
+  }
+
+  @Test
+  void an_agent_is_away_unless_it_is_alive_and_says_that_it_serves_its_node() {
+    Agents agents =
+        agents(
+            agent("k", "a", "a"),
+            agent("k", "starting"),
+            agent("k", "suspect", "suspect").suspect(true),
+            agent("k", "failed", "failed").status(MemberStatus.FAILED),
+            agent("k", "left", "left").status(MemberStatus.LEFT));
+
+    assertThat(agents.assignedTo("a")).containsExactly("starting", "suspect", "failed");
+  }
+
+  @Test
+  void agents_of_another_kubernetes_cluster_and_invalid_tags_are_ignored() {
+    Agents agents = agents(agent("k", "a", "a"), agent("other", "b"), agent("k", "../secrets"));
+
+    assertThat(agents.assignedTo("a")).isEmpty();
+  }
+
+  @Test
+  void a_node_is_handed_over_only_when_the_responsible_agent_serves_it() {
+    assertThat(agents(agent("k", "a", "a"), agent("k", "b")).isHandedOver("b", "b")).isFalse();
+    assertThat(agents(agent("k", "a", "a", "b"), agent("k", "b")).isHandedOver("b", "b")).isTrue();
+    assertThat(agents(agent("k", "a", "b"), agent("k", "b")).isHandedOver("b", "b")).isFalse();
+  }
+
+  @Test
+  void each_node_of_a_lost_zone_gets_one_stand_in_and_none_gets_many() {
+    List<Member> members = new ArrayList<>();
+    IntStream.range(0, 100).forEach(i -> members.add(agent("k", "lost-" + i).build()));
+    IntStream.range(0, 200).forEach(i -> members.add(agent("k", "n" + i, "n" + i).build()));
+    Agents agents = new Agents("k", members);
+
+    List<List<String>> shares =
+        IntStream.range(0, 200).mapToObj(i -> agents.assignedTo("n" + i)).toList();
+
+    assertThat(shares.stream().flatMap(List::stream)).hasSize(100).doesNotHaveDuplicates();
+    assertThat(shares).allMatch(share -> share.size() <= 5);
+  }
+}
