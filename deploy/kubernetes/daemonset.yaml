@@ -10,6 +10,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   hard: {pods: "10k"}
   scopeSelector:
@@ -24,6 +27,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 ---
 # A strategic merge patch that adds an agent to the pods of a Deployment, StatefulSet or DaemonSet.
 apiVersion: v1
@@ -34,6 +40,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 data:
   patch: |
     spec:
@@ -50,8 +59,8 @@ data:
               restartPolicy: Always
               args:
                 - agent
-                - --bind=$(POD_IP)
-                - --join=paceline-seeds.paceline.svc
+                - "--bind=[$(POD_IP)]:7946"
+                - --join=paceline-seeds.paceline.svc:7946
                 - --key-file=/etc/paceline/key/keyring.json
                 - --data-dir=/var/lib/paceline/data
                 - --dns=:8600
@@ -75,22 +84,16 @@ data:
               lifecycle:
                 preStop: {exec: {command: [paceline, drain, --all]}}
               resources: {"limits":{"memory":"192Mi"},"requests":{"cpu":"20m","memory":"96Mi"}}
-              securityContext:
-                runAsNonRoot: true
-                runAsUser: 65532
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
-                seccompProfile: {type: RuntimeDefault}
+              securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"runAsNonRoot":true,"runAsUser":65532,"seccompProfile":{"type":"RuntimeDefault"}}
               volumeMounts:
                 - {name: paceline-data, mountPath: /var/lib/paceline}
                 - {name: paceline-key, mountPath: /etc/paceline/key, readOnly: true}
           volumes:
             # Keeps the registrations when the agent's container restarts.
             - {name: paceline-data, emptyDir: {}}
-            - {name: paceline-key, secret: {secretName: paceline-key}}
+            - {name: paceline-key, secret: {secretName: "paceline-key"}}
 ---
-# An agent reads the pods of its node, and reports invalid annotations. RBAC cannot restrict a list to one node.
+# An agent reads the pods of its node and of those whose agents are away, and reports invalid annotations.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -98,8 +101,12 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -109,6 +116,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "paceline:paceline"}
 subjects:
   - {kind: ServiceAccount, name: "paceline", namespace: "paceline"}
@@ -122,6 +132,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -139,6 +152,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:
@@ -158,6 +174,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   internalTrafficPolicy: Local
   ipFamilyPolicy: PreferDualStack
@@ -166,7 +185,7 @@ spec:
     app.kubernetes.io/instance: "paceline"
     app.kubernetes.io/component: agent
   ports:
-    - {name: http, port: 8500, protocol: TCP}
+    - {name: http, port: 8500, targetPort: http, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -176,6 +195,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   selector:
     matchLabels:
@@ -185,7 +207,9 @@ spec:
   # The DNS service routes to a new agent before the next one is replaced.
   minReadySeconds: 2
   updateStrategy:
-    rollingUpdate: {maxUnavailable: 1}
+    rollingUpdate:
+      maxUnavailable: 25%
+    type: RollingUpdate
   template:
     metadata:
       labels:
@@ -200,6 +224,7 @@ spec:
       enableServiceLinks: false
       priorityClassName: "system-node-critical"
       nodeSelector: {"kubernetes.io/os":"linux"}
+      affinity: {}
       tolerations: [{"operator":"Exists"}]
       imagePullSecrets: []
       initContainers:
@@ -207,7 +232,7 @@ spec:
           image: "busybox:1.37"
           imagePullPolicy: IfNotPresent
           resources: {"limits":{"memory":"256Mi"},"requests":{"cpu":"50m","memory":"128Mi"}}
-          command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown 65532 /var/lib/paceline/data"]
+          command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown -Rh 65532 /var/lib/paceline/data"]
           securityContext:
             runAsUser: 0
             allowPrivilegeEscalation: false
@@ -222,8 +247,8 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - agent
-            - --bind=$(POD_IP)
-            - --join=paceline-seeds.paceline.svc
+            - "--bind=[$(POD_IP)]:7946"
+            - --join=paceline-seeds.paceline.svc:7946
             - --key-file=/etc/paceline/key/keyring.json
             - --data-dir=/var/lib/paceline/data
             - --dns=:8600
@@ -240,6 +265,8 @@ spec:
           env:
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            # For the commands that operators run in this pod.
+            - {name: PACELINE_HTTP_ADDR, value: "127.0.0.1:8500"}
           ports:
             - {name: gossip, containerPort: 7946, protocol: TCP}
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
@@ -247,29 +274,23 @@ spec:
             - {name: dns, containerPort: 8600, protocol: UDP}
             - {name: dns-tcp, containerPort: 8600, protocol: TCP}
           startupProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: HTTP}
             periodSeconds: 1
             timeoutSeconds: 5
             failureThreshold: 120
           livenessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: HTTP}
             timeoutSeconds: 5
-          # Ready once the agent has the catalog of its cluster.
+          # Ready once the agent has the catalog of its cluster, and has registered the pods of its node.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: HTTP}
             periodSeconds: 2
             timeoutSeconds: 5
           # The agent answers until every node has removed it from the DNS service.
           lifecycle:
             preStop: {sleep: {seconds: 3}}
           resources: {"limits":{"memory":"256Mi"},"requests":{"cpu":"50m","memory":"128Mi"}}
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: 65532
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-            seccompProfile: {type: RuntimeDefault}
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"runAsNonRoot":true,"runAsUser":65532,"seccompProfile":{"type":"RuntimeDefault"}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
             - {name: key, mountPath: /etc/paceline/key, readOnly: true}
@@ -278,6 +299,6 @@ spec:
         - name: data
           hostPath: {path: "/var/lib/paceline-kubernetes", type: DirectoryOrCreate}
         - name: key
-          secret: {secretName: paceline-key}
+          secret: {secretName: "paceline-key"}
         - name: tokens
-          configMap: {name: paceline-tokens}
+          configMap: {name: "paceline-tokens"}

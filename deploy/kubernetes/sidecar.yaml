@@ -10,6 +10,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 data:
   patch: |
     spec:
@@ -26,8 +29,8 @@ data:
               restartPolicy: Always
               args:
                 - agent
-                - --bind=$(POD_IP)
-                - --join=paceline-seeds.paceline.svc
+                - "--bind=[$(POD_IP)]:7946"
+                - --join=paceline-seeds.paceline.svc:7946
                 - --key-file=/etc/paceline/key/keyring.json
                 - --data-dir=/var/lib/paceline/data
                 - --dns=:8600
@@ -51,20 +54,14 @@ data:
               lifecycle:
                 preStop: {exec: {command: [paceline, drain, --all]}}
               resources: {"limits":{"memory":"192Mi"},"requests":{"cpu":"20m","memory":"96Mi"}}
-              securityContext:
-                runAsNonRoot: true
-                runAsUser: 65532
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
-                seccompProfile: {type: RuntimeDefault}
+              securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"runAsNonRoot":true,"runAsUser":65532,"seccompProfile":{"type":"RuntimeDefault"}}
               volumeMounts:
                 - {name: paceline-data, mountPath: /var/lib/paceline}
                 - {name: paceline-key, mountPath: /etc/paceline/key, readOnly: true}
           volumes:
             # Keeps the registrations when the agent's container restarts.
             - {name: paceline-data, emptyDir: {}}
-            - {name: paceline-key, secret: {secretName: paceline-key}}
+            - {name: paceline-key, secret: {secretName: "paceline-key"}}
 ---
 # The members find each other by this name. They join before they are ready.
 apiVersion: v1
@@ -75,6 +72,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -92,6 +92,9 @@ metadata:
   labels:
     app.kubernetes.io/name: paceline
     app.kubernetes.io/instance: "paceline"
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: paceline-0.1.0
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:

@@ -1,24 +1,60 @@
-{{- define "paceline.labels" -}}
+{{/* The name of the DaemonSet, with which the names of all other objects begin. */}}
+{{- define "paceline.name" -}}
+{{- $release := .Release.Name -}}
+{{- .Values.fullnameOverride | default (ternary $release (print $release "-paceline") (contains "paceline" $release)) -}}
+{{- end }}
+
+{{- define "paceline.keySecret" -}}
+{{- .Values.existingSecrets.key | default (print (include "paceline.name" .) "-key") | quote -}}
+{{- end }}
+
+{{- define "paceline.releaseLabels" -}}
 app.kubernetes.io/name: paceline
 app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
+{{- define "paceline.labels" -}}
+{{ include "paceline.releaseLabels" . }}
+app.kubernetes.io/version: {{ quote .Chart.AppVersion }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- with .Values.commonLabels }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
 {{/* Selects the pods of the DaemonSet. */}}
 {{- define "paceline.agentLabels" -}}
-{{ include "paceline.labels" . }}
+{{ include "paceline.releaseLabels" . }}
 app.kubernetes.io/component: agent
+{{- end }}
+
+{{/* The labels and annotations that the user adds to the pods on the nodes. It continues a map of labels. */}}
+{{- define "paceline.podMetadata" }}
+{{- with merge (dict) .Values.agent.podLabels .Values.commonLabels }}
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+annotations:
+  {{- merge (dict) .Values.agent.podAnnotations (dict "kubectl.kubernetes.io/default-container" "paceline") | toYaml | nindent 2 }}
+{{- end }}
+
+{{/* The nodes that get an agent. */}}
+{{- define "paceline.placement" -}}
+nodeSelector: {{ toJson .Values.agent.nodeSelector }}
+affinity: {{ toJson .Values.agent.affinity }}
+tolerations: {{ toJson .Values.agent.tolerations }}
 {{- end }}
 
 {{/* Selects every pod that gossips: those of the DaemonSet, and those with a sidecar. */}}
 {{- define "paceline.memberLabel" -}}
-paceline.io/member: {{ quote .Release.Name }}
+paceline.io/member: {{ quote (include "paceline.name" .) }}
 {{- end }}
 
 {{/* The metadata of an object in the release's namespace. Takes the context and the suffix of the name. */}}
 {{- define "paceline.metadata" -}}
 {{- $root := first . -}}
 metadata:
-  name: {{ print $root.Release.Name (last .) | quote }}
+  name: {{ print (include "paceline.name" $root) (last .) | quote }}
   namespace: {{ quote $root.Release.Namespace }}
   labels:
     {{- include "paceline.labels" $root | nindent 4 }}
@@ -40,15 +76,8 @@ resources: {{ toJson .Values.agent.resources }}
 imagePullSecrets: [{{ range $i, $name := .Values.imagePullSecrets }}{{ if $i }}, {{ end }}{name: {{ $name | quote }}}{{ end }}]
 {{- end }}
 
-{{/* What Pod Security "restricted" requires of a container. */}}
 {{- define "paceline.restricted" -}}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
-  seccompProfile: {type: RuntimeDefault}
+securityContext: {{ toJson .Values.securityContext }}
 {{- end }}
 
 {{/* A container that changes the folder on the node, which the kubelet creates for root. */}}
@@ -64,11 +93,11 @@ securityContext:
 {{/* The arguments of every member. All users may write to an emptyDir, so the data directory is a folder in the volume. */}}
 {{- define "paceline.args" -}}
 - agent
-- --bind=$(POD_IP)
-- --join={{ .Release.Name }}-seeds.{{ .Release.Namespace }}.svc
+- "--bind=[$(POD_IP)]:{{ .Values.ports.gossip }}"
+- --join={{ include "paceline.name" . }}-seeds.{{ .Release.Namespace }}.svc:{{ .Values.ports.gossip }}
 - --key-file=/etc/paceline/key/keyring.json
 - --data-dir=/var/lib/paceline/data
-- --dns=:8600
+- --dns=:{{ .Values.ports.dns }}
 - --dns-domain={{ .Values.dns.domain }}
 - --reconnect-timeout={{ .Values.reconnectTimeout }}
 {{- range .Values.extraArgs }}

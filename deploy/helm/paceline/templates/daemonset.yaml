@@ -1,5 +1,7 @@
 {{- if and .Values.agent.enabled (not .Values.agent.erase) }}
 {{- $agent := .Values.agent }}
+{{- $ports := .Values.ports }}
+{{- $scheme := ternary "HTTP" "HTTPS" (empty $agent.tlsSecret) }}
 apiVersion: apps/v1
 kind: DaemonSet
 {{ include "paceline.metadata" (list . "") }}
@@ -10,17 +12,20 @@ spec:
   # The DNS service routes to a new agent before the next one is replaced.
   minReadySeconds: 2
   updateStrategy:
-    rollingUpdate: {maxUnavailable: 1}
+    {{- if eq $agent.updateStrategy.type "OnDelete" }}
+    type: OnDelete
+    {{- else }}
+    {{- toYaml $agent.updateStrategy | nindent 4 }}
+    {{- end }}
   template:
     metadata:
       labels:
         {{- include "paceline.agentLabels" . | nindent 8 }}
         {{- include "paceline.memberLabel" . | nindent 8 }}
-      annotations:
-        kubectl.kubernetes.io/default-container: paceline
+        {{- include "paceline.podMetadata" . | replace "\n" "\n      " }}
     spec:
       {{- if $agent.pods.enabled }}
-      serviceAccountName: {{ quote .Release.Name }}
+      serviceAccountName: {{ quote (include "paceline.name" .) }}
       {{- else }}
       automountServiceAccountToken: false
       {{- end }}
@@ -30,14 +35,13 @@ spec:
       {{- end }}
       enableServiceLinks: false
       priorityClassName: {{ $agent.priorityClassName | quote }}
-      nodeSelector: {{ toJson $agent.nodeSelector }}
-      tolerations: {{ toJson $agent.tolerations }}
+      {{- include "paceline.placement" . | nindent 6 }}
       {{- include "paceline.imagePullSecrets" . | nindent 6 }}
       {{- if $agent.hostPath }}
       initContainers:
         - name: data
           {{- include "paceline.busybox" . | nindent 10 }}
-          command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown 65532 /var/lib/paceline/data"]
+          command: [sh, -c, "mkdir -p -m 700 /var/lib/paceline/data && chown -Rh {{ int .Values.securityContext.runAsUser }} /var/lib/paceline/data"]
           {{- include "paceline.asRoot" . | nindent 10 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
@@ -48,7 +52,7 @@ spec:
           args:
             {{- include "paceline.args" . | nindent 12 }}
             - --node=$(NODE_NAME)
-            - --http=:8500
+            - --http=:{{ $ports.http }}
             - --http-tokens=/etc/paceline/tokens/tokens
             # The node's applications outlive this pod: their services stay in the catalog while it is replaced.
             - --skip-leave-on-interrupt=true
@@ -60,26 +64,43 @@ spec:
             - --kubernetes-node=$(NODE_NAME)
             - {{ print "--kubernetes-allow=" (join "," $agent.pods.allow) | quote }}
             {{- end }}
+            {{- if $agent.tlsSecret }}
+            - --http-cert-file=/etc/paceline/tls/tls.crt
+            - --http-key-file=/etc/paceline/tls/tls.key
+            {{- end }}
+            {{- range $agent.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
           env:
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            # For the commands that operators run in this pod.
+            {{- if $agent.tlsSecret }}
+            - {name: PACELINE_HTTP_ADDR, value: "https://localhost:{{ $ports.http }}"}
+            - {name: PACELINE_HTTP_CA_FILE, value: /etc/paceline/tls/ca.crt}
+            {{- else }}
+            - {name: PACELINE_HTTP_ADDR, value: "127.0.0.1:{{ $ports.http }}"}
+            {{- end }}
+            {{- range $agent.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
-            - {name: gossip, containerPort: 7946, protocol: TCP}
-            - {name: gossip-udp, containerPort: 7946, protocol: UDP}
-            - {name: http, containerPort: 8500, protocol: TCP}
-            - {name: dns, containerPort: 8600, protocol: UDP}
-            - {name: dns-tcp, containerPort: 8600, protocol: TCP}
+            - {name: gossip, containerPort: {{ $ports.gossip }}, protocol: TCP}
+            - {name: gossip-udp, containerPort: {{ $ports.gossip }}, protocol: UDP}
+            - {name: http, containerPort: {{ $ports.http }}, protocol: TCP}
+            - {name: dns, containerPort: {{ $ports.dns }}, protocol: UDP}
+            - {name: dns-tcp, containerPort: {{ $ports.dns }}, protocol: TCP}
           startupProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}
             periodSeconds: 1
             timeoutSeconds: 5
             failureThreshold: 120
           livenessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}
             timeoutSeconds: 5
-          # Ready once the agent has the catalog of its cluster.
+          # Ready once the agent has the catalog of its cluster, and has registered the pods of its node.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 5
           # The agent answers until every node has removed it from the DNS service.
@@ -91,6 +112,12 @@ spec:
             - {name: data, mountPath: /var/lib/paceline}
             - {name: key, mountPath: /etc/paceline/key, readOnly: true}
             - {name: tokens, mountPath: /etc/paceline/tokens, readOnly: true}
+            {{- if $agent.tlsSecret }}
+            - {name: tls, mountPath: /etc/paceline/tls, readOnly: true}
+            {{- end }}
+            {{- range $agent.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         - name: data
           {{- if $agent.hostPath }}
@@ -99,9 +126,16 @@ spec:
           emptyDir: {}
           {{- end }}
         - name: key
-          secret: {secretName: {{ .Release.Name }}-key}
+          secret: {secretName: {{ include "paceline.keySecret" . }}}
         - name: tokens
-          configMap: {name: {{ .Release.Name }}-tokens}
+          configMap: {name: {{ .Values.existingSecrets.tokens | default (print (include "paceline.name" .) "-tokens") | quote }}}
+        {{- with $agent.tlsSecret }}
+        - name: tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+        {{- range $agent.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
 {{- if hasPrefix "system-" $agent.priorityClassName }}
 ---
 # Some clusters, such as GKE's, admit a system priority outside kube-system only under a quota.

@@ -13,10 +13,10 @@ spec:
     metadata:
       labels:
         {{- include "paceline.agentLabels" . | nindent 8 }}
+        {{- include "paceline.podMetadata" . | replace "\n" "\n      " }}
     spec:
       automountServiceAccountToken: false
-      nodeSelector: {{ toJson .Values.agent.nodeSelector }}
-      tolerations: {{ toJson .Values.agent.tolerations }}
+      {{- include "paceline.placement" . | nindent 6 }}
       {{- include "paceline.imagePullSecrets" . | nindent 6 }}
       initContainers:
         - name: erase

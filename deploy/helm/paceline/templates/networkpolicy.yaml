@@ -8,7 +8,7 @@ spec:
       {{- include "paceline.agentLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: 7946, protocol: TCP}, {port: 7946, protocol: UDP}]
+    - ports: [{port: {{ .Values.ports.gossip }}, protocol: TCP}, {port: {{ .Values.ports.gossip }}, protocol: UDP}]
       from:
         - namespaceSelector:
             matchExpressions:
@@ -21,6 +21,6 @@ spec:
         {{- range .Values.networkPolicy.gossipFrom }}
         - {{ toJson . }}
         {{- end }}
-    - ports: [{port: 8500, protocol: TCP}, {port: 8600, protocol: TCP}, {port: 8600, protocol: UDP}]
+    - ports: [{port: {{ .Values.ports.http }}, protocol: TCP}, {port: {{ .Values.ports.dns }}, protocol: TCP}, {port: {{ .Values.ports.dns }}, protocol: UDP}]
       from: {{ toJson .Values.networkPolicy.clientsFrom }}
 {{- end }}

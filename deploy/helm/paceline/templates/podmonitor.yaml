@@ -12,6 +12,10 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /metrics
+      {{- with .Values.agent.tlsSecret }}
+      scheme: https
+      tlsConfig: {serverName: localhost, ca: {secret: {name: {{ quote . }}, key: ca.crt}}}
+      {{- end }}
       authorization:
-        credentials: {name: {{ .Release.Name }}-token-prometheus, key: token}
+        credentials: {name: {{ .Values.existingSecrets.prometheusToken | default (print (include "paceline.name" .) "-token-prometheus") | quote }}, key: token}
 {{- end }}

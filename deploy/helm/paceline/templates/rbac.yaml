@@ -1,10 +1,10 @@
 {{- if and .Values.agent.enabled .Values.agent.pods.enabled }}
-{{- $name := print .Release.Namespace ":" .Release.Name }}
+{{- $name := print .Release.Namespace ":" (include "paceline.name" .) }}
 apiVersion: v1
 kind: ServiceAccount
 {{ include "paceline.metadata" (list . "") }}
 ---
-# An agent reads the pods of its node, and reports invalid annotations. RBAC cannot restrict a list to one node.
+# An agent reads the pods of its node and of those whose agents are away, and reports invalid annotations.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,7 +13,11 @@ metadata:
     {{- include "paceline.labels" . | nindent 4 }}
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
+  {{- if .Values.agent.pods.readinessGates }}
+  - {apiGroups: [""], resources: [pods/status], verbs: [patch]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -23,5 +27,5 @@ metadata:
     {{- include "paceline.labels" . | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $name }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ quote (include "paceline.name" .) }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}

@@ -1,6 +1,16 @@
 {{- /* One file, because the copies of the key and the hashes of the tokens must come from the same random values. */}}
-{{- if .Values.createSecrets }}
-{{- $name := print .Release.Name "-key" }}
+{{- if not .Values.createSecrets }}
+{{- with omit .Values.tokens "application" "prometheus" "operator" }}
+{{- fail (print "createSecrets=false creates no token: add " (keys . | sortAlpha | join ", ") " to your own ConfigMap of tokens") }}
+{{- end }}
+{{- else }}
+{{- if not (lookup "v1" "ServiceAccount" .Release.Namespace "") }}
+{{- fail "without a cluster, as in 'helm template' or Argo CD, each rendering would replace the gossip key: create the secrets yourself and set createSecrets=false" }}
+{{- end }}
+{{- if values .Values.existingSecrets | compact }}
+{{- fail "existingSecrets needs createSecrets=false" }}
+{{- end }}
+{{- $name := print (include "paceline.name" .) "-key" }}
 {{- $keyring := lookup "v1" "Secret" .Release.Namespace $name | dig "data" "keyring.json" (list (randBytes 32) | toJson | b64enc) }}
 {{- range prepend .Values.sidecar.namespaces .Release.Namespace | uniq }}
 ---
@@ -17,7 +27,7 @@ data:
 {{- if .Values.agent.enabled }}
 {{- $hashes := list }}
 {{- range $holder, $token := .Values.tokens }}
-{{- $name := print $.Release.Name "-token-" $holder }}
+{{- $name := print (include "paceline.name" $) "-token-" $holder }}
 {{- $namespace := $token.namespace | default $.Release.Namespace }}
 {{- $secret := lookup "v1" "Secret" $namespace $name | dig "data" "token" (print "paceline_" (randAlphaNum 43) | b64enc) }}
 {{- $hashes = append $hashes (printf "%s sha256:%s %s\n" $holder (b64dec $secret | sha256sum) $token.rights) }}

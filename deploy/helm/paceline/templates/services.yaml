@@ -8,7 +8,7 @@ spec:
   selector:
     {{- include "paceline.memberLabel" . | nindent 4 }}
   ports:
-    - {name: gossip, port: 7946, protocol: TCP}
+    - {name: gossip, port: {{ .Values.ports.gossip }}, protocol: TCP}
 ---
 # DNS for the whole cluster, from any member that is ready.
 apiVersion: v1
@@ -22,8 +22,8 @@ spec:
   selector:
     {{- include (ternary "paceline.agentLabels" "paceline.memberLabel" .Values.agent.enabled) . | nindent 4 }}
   ports:
-    - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
-    - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}
+    - {name: dns, port: 53, targetPort: {{ .Values.ports.dns }}, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: {{ .Values.ports.dns }}, protocol: TCP}
 {{- if .Values.agent.enabled }}
 ---
 # The HTTP API of the agent on the client's own node, which owns the client's registrations.
@@ -36,5 +36,5 @@ spec:
   selector:
     {{- include "paceline.agentLabels" . | nindent 4 }}
   ports:
-    - {name: http, port: 8500, protocol: TCP}
+    - {name: http, port: 8500, targetPort: http, protocol: TCP}
 {{- end }}

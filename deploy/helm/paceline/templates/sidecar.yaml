@@ -4,7 +4,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $.Release.Name }}-sidecar
+  name: {{ include "paceline.name" $ }}-sidecar
   namespace: {{ quote . }}
   labels:
     {{- include "paceline.labels" $ | nindent 4 }}
@@ -51,5 +51,5 @@ data:
           volumes:
             # Keeps the registrations when the agent's container restarts.
             - {name: paceline-data, emptyDir: {}}
-            - {name: paceline-key, secret: {secretName: {{ $.Release.Name }}-key}}
+            - {name: paceline-key, secret: {secretName: {{ include "paceline.keySecret" $ }}}}
 {{- end }}

@@ -3,6 +3,9 @@
 apiVersion: v1
 kind: Pod
 {{ include "paceline.metadata" (list . "-test") }}
+    {{- with .Values.agent.podLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -10,6 +13,7 @@ spec:
   restartPolicy: Never
   automountServiceAccountToken: false
   nodeSelector: {{ toJson .Values.agent.nodeSelector }}
+  affinity: {{ toJson .Values.agent.affinity }}
   {{- include "paceline.imagePullSecrets" . | nindent 2 }}
   containers:
     - name: test
@@ -18,8 +22,10 @@ spec:
         - sh
         - -exc
         - |
-          timeout 10 wget -qO- http://{{ .Release.Name }}-agent:8500/readyz
-          nslookup "$NODE_NAME.node.{{ .Values.dns.domain }}." {{ .Release.Name }}-dns | grep ^Name
+          {{- if not .Values.agent.tlsSecret }}
+          timeout 10 wget -qO- http://{{ include "paceline.name" . }}-agent:8500/readyz
+          {{- end }}
+          nslookup "$NODE_NAME.node.{{ .Values.dns.domain }}." {{ include "paceline.name" . }}-dns | grep ^Name
       env:
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
       {{- include "paceline.restricted" . | nindent 6 }}

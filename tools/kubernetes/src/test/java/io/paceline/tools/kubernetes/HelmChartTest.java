@@ -44,14 +44,14 @@ class HelmChartTest {
         "image=a,networkPolicy.enabled=true,podMonitor.enabled=true,podMonitor.labels.b=c";
     Outcome lint = helm("lint", "--strict", CHART, "--set", values);
     assertThat(lint.status()).as(lint.output()).isZero();
-    assertThat(helm("template", "paceline", CHART, "--set", values).output())
+    assertThat(template(values).output())
         .contains("kind: NetworkPolicy", "kind: PodMonitor", "\n    b: \"c\"\n");
   }
 
   @Test
   void names_stay_strings_if_they_look_like_a_number_or_a_boolean() throws Exception {
     String values = "image=a,networkPolicy.enabled=true,podMonitor.enabled=true";
-    Outcome chart = helm("template", "yes", CHART, "--namespace", "1234", "--set", values);
+    Outcome chart = template(values + ",fullnameOverride=yes", "--namespace", "1234");
     assertThat(chart.output())
         .contains("namespace: \"1234\"")
         .doesNotContainPattern("(?m): (yes|1234)([,}]|$)");
@@ -61,7 +61,7 @@ class HelmChartTest {
   @ParameterizedTest
   @ValueSource(strings = {"image=a", "image=a,agent.erase=true"})
   void every_container_declares_its_resources(String values) throws Exception {
-    List<String> lines = helm("template", "p", CHART, "--set", values).output().lines().toList();
+    List<String> lines = template(values).output().lines().toList();
     assertThat(lines.stream().filter(line -> line.contains(" resources: {")))
         .isNotEmpty()
         .hasSameSizeAs(lines.stream().filter(line -> line.contains(" image: ")).toList());
@@ -70,7 +70,7 @@ class HelmChartTest {
   @Test
   void sidecar_can_pull_its_image_from_a_private_registry() throws Exception {
     String values = "image=a,imagePullSecrets={registry}";
-    Outcome patch = helm("template", "p", CHART, "--set", values, "-s", "templates/sidecar.yaml");
+    Outcome patch = template(values, "-s", "templates/sidecar.yaml");
     assertThat(patch.output())
         .contains("\n        spec:\n          imagePullSecrets: [{name: \"registry\"}]\n");
   }
@@ -83,11 +83,40 @@ class HelmChartTest {
         "image=a,agent.hostNetwrok=true     | hostNetwrok",
         "image=a,agent.restartGrace=2m      | restartGrace",
         "image=a,tokens.web.rights=register | rights",
+        "image=a,tokens.web.rights=read     | creates no token: add web",
+        "image=a,createSecrets=true         | would replace the gossip key",
       })
   void invalid_values_are_rejected_by_name(String values, String error) throws Exception {
-    Outcome outcome = helm("template", "paceline", CHART, "--set", values);
+    Outcome outcome = template(values);
     assertThat(outcome.status()).isNotZero();
     assertThat(outcome.output()).contains(error);
+  }
+
+  @Test
+  void as_a_subchart_it_does_not_take_the_name_of_its_parent() throws Exception {
+    String values = "image=a,createSecrets=false,enabled=true";
+    assertThat(helm("template", "shop", CHART, "--set", values).output())
+        .contains("name: \"shop-paceline\"")
+        .doesNotContain("\n  name: \"shop\"");
+  }
+
+  @Test
+  void a_changed_port_is_used_everywhere() throws Exception {
+    String values = "image=a,networkPolicy.enabled=true,ports.gossip=7001,ports.dns=7002";
+    assertThat(template(values).output()).contains("7001", "7002").doesNotContain("7946", "8600");
+  }
+
+  @Test
+  void the_prometheus_rule_has_the_alerts_of_the_project() throws Exception {
+    assertThat(template("image=a,prometheusRule.enabled=true").output())
+        .contains("kind: PrometheusRule", "alert: PacelineAgentDown");
+  }
+
+  /** Renders the chart as Argo CD does. */
+  private static Outcome template(String values, String... options) throws Exception {
+    Stream<String> command =
+        Stream.of("template", "paceline", CHART, "--set", "createSecrets=false," + values);
+    return helm(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   private static Outcome helm(String... arguments) throws IOException, InterruptedException {

@@ -22,13 +22,21 @@ final class KubernetesGuide {
 
   /** The next block under a heading. */
   synchronized String take(String heading) {
-    Block next =
-        remaining.stream()
-            .filter(block -> block.heading().equals(heading))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError("no further commands under: " + heading));
+    Block next = next(heading);
     remaining.remove(next);
     return next.text();
+  }
+
+  /** The next block under a heading, without taking it. */
+  synchronized String peek(String heading) {
+    return next(heading).text();
+  }
+
+  private Block next(String heading) {
+    return remaining.stream()
+        .filter(block -> block.heading().equals(heading))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no further commands under: " + heading));
   }
 
   /** The headings with a block that was not taken. */

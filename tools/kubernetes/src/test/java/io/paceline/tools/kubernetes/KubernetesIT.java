@@ -82,7 +82,9 @@ class KubernetesIT {
   private void followGuide() {
     assertAllAlive(run("2. Install the chart"), 3);
     String secrets = secrets();
-    run("3. Send queries for `.consul` to the agents");
+    String forward = "3. Send queries for `.consul` to the agents";
+    cluster.shell(guide.peek(forward)); // it can be repeated
+    run(forward);
     assertThat(run("4. Register pods, and call them")).containsPattern("(?m)^web-\\S+$");
     callers.add(WebTraffic.fromPod(cluster));
 
@@ -102,7 +104,13 @@ class KubernetesIT {
     assertNoWarnings();
     step("the rights of the tokens", this::assertRightsOfTokens); // a refusal is a warning
     evaluations.forEach(Runnable::run);
+    assertThat(run("Rotate the gossip key")).containsOnlyOnce("4 of 4");
 
+    try (WebTraffic service = WebTraffic.throughService(cluster)) {
+      new OverlappingEvents(cluster, callers.get(0), service)
+          .compare(FAULTS, softly)
+          .forEach(table::add);
+    }
     if (FAULTS) {
       step("kill each agent", this::killEachAgent);
       step("crash and reboot a node", this::crashAndRebootNode);
@@ -307,7 +315,7 @@ class KubernetesIT {
     }
     Set<String> lost = addresses(onNode);
     assertThat(lost).as("pods of web on n2").isNotEmpty();
-    cluster.shell("kubectl expose deployment web; kubectl cordon n2");
+    cluster.shell("kubectl cordon n2");
     long crashedMillis;
     long removedMillis;
     try (TimedOutput slices =
@@ -386,6 +394,9 @@ class KubernetesIT {
     List<Path> data =
         NODES.stream().map(n -> cluster.varLib(n).resolve("paceline-kubernetes/data")).toList();
     assertThat(data).allSatisfy(folder -> assertThat(folder.resolve("keyring")).exists());
+    run("Uninstall");
+    assertThat(cluster.shell("kubectl -n kube-system get configmap coredns -o yaml"))
+        .doesNotContain("consul:53");
     run("Uninstall");
     assertThat(data).allSatisfy(folder -> assertThat(folder).doesNotExist());
     assertThat(cluster.shell("kubectl get secrets -A -o name")).doesNotContain("paceline");

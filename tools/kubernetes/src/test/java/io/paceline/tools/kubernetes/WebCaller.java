@@ -25,13 +25,16 @@ import org.xbill.DNS.Type;
 
 /**
  * A process that looks up the service web ten times a second, and calls one of the addresses. It
- * has no cache and never retries. It prints a line for each lookup: see {@link WebTraffic.Sample}.
+ * has no cache and never retries. For comparison, it can call the address of a Service instead. It
+ * prints a line for each lookup: see {@link WebTraffic.Sample}.
  */
 final class WebCaller {
   private static final Duration PERIOD = Duration.ofMillis(100);
 
   /** The C library's, for DNS. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  static final int WEB_PORT = 8080;
 
   private static final Name WEB = Name.fromConstantString("web.service.consul.");
 
@@ -44,7 +47,10 @@ final class WebCaller {
     resolver.setTimeout(TIMEOUT);
   }
 
-  /** Takes the address and the port of a DNS server, and the type of record. */
+  /**
+   * Takes the address and the port of a DNS server, and the type of record. With the port of web,
+   * the address is that of a Service.
+   */
   public static void main(String[] arguments) {
     InetSocketAddress server = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
     WebCaller caller = new WebCaller(server, Type.value(arguments[2]));
@@ -59,7 +65,12 @@ final class WebCaller {
   private void sample() {
     long sentMillis = System.currentTimeMillis();
     List<String> addresses = new ArrayList<>();
-    String status = lookUp(addresses);
+    String status = "NOERROR";
+    if (resolver.getPort() == WEB_PORT) {
+      addresses.add(resolver.getAddress().getHostString());
+    } else {
+      status = lookUp(addresses);
+    }
     long answeredMillis = System.currentTimeMillis();
     String call =
         addresses.isEmpty()
@@ -87,7 +98,7 @@ final class WebCaller {
   /** The pods respond with their names. */
   private static String call(String address) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address, 8080), (int) TIMEOUT.toMillis());
+      socket.connect(new InetSocketAddress(address, WEB_PORT), (int) TIMEOUT.toMillis());
       socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -55,21 +55,32 @@ final class WebTraffic implements AutoCloseable {
 
   /** A caller in the network namespace of a new pod on n3. It asks CoreDNS, which is on n1. */
   static WebTraffic fromPod(LocalKubernetes cluster) {
+    cluster.shell(
+        """
+        kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "n3"}}' -- sleep 86400
+        kubectl wait pod/caller --for condition=Ready --timeout 3m
+        """);
+    return inPod(cluster, "pod", cluster.isIpv6() ? "fd96::10" : "10.96.0.10", 53);
+  }
+
+  /** A caller in the same pod that uses a new ClusterIP Service instead of Paceline. */
+  static WebTraffic throughService(LocalKubernetes cluster) {
+    String address = cluster.shell("kubectl expose deployment web -o jsonpath='{.spec.clusterIP}'");
+    return inPod(cluster, "Service", address, WebCaller.WEB_PORT);
+  }
+
+  private static WebTraffic inPod(LocalKubernetes cluster, String place, String server, int port) {
     String container =
         cluster.shell(
-            """
-            kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "n3"}}' -- sleep 86400 >&2
-            kubectl wait pod/caller --for condition=Ready --timeout 3m >&2
-            kubectl get pod caller -o jsonpath='{.status.containerStatuses[0].containerID}' | cut -d/ -f3
-            """);
+            "kubectl get pod caller -o jsonpath='{.status.containerStatuses[0].containerID}'"
+                + " | cut -d/ -f3");
     String pid =
         cluster.run(
             "on",
             "n3",
             "cat",
             "/run/containerd/io.containerd.runtime.v2.task/k8s.io/" + container + "/init.pid");
-    String server = cluster.isIpv6() ? "fd96::10" : "10.96.0.10";
-    return start(cluster, "pod", server, 53, "on", "n3", "nsenter", "--net", "--target", pid);
+    return start(cluster, place, server, port, "on", "n3", "nsenter", "--net", "--target", pid);
   }
 
   /** A caller on the machine outside. It asks the agent of that machine. */
