@@ -9,6 +9,8 @@ import com.google.gson.JsonParseException;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -81,6 +83,11 @@ public record ConsulResponse(int status, String body, Headers headers) {
 
   public boolean isSuccess() {
     return status == 200;
+  }
+
+  /** Returns the body as a stream, for a response that is too large to be parsed in one piece. */
+  public InputStream open() {
+    return new ByteArrayInputStream(body.getBytes(UTF_8));
   }
 
   /** The body as JSON. */

@@ -1,5 +1,7 @@
 package io.paceline.consul.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.Subscription;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +44,8 @@ public final class ServerGroup implements AutoCloseable {
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
   private final ConsulConfig config;
-  private final ConsulTransport transport;
-  private final LongSupplier nanoTime;
-  private final RandomGenerator random;
+  private final @Nullable ConsulTransport transport;
+  private final ConsulDriver driver;
 
   private final AtomicBoolean outage = new AtomicBoolean();
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
@@ -60,10 +62,19 @@ public final class ServerGroup implements AutoCloseable {
       ConsulTransport transport,
       LongSupplier nanoTime,
       RandomGenerator random) {
+    this(config, transport, new ThreadDriver(transport, nanoTime, random));
+  }
+
+  /** Creates a client for engines that run on this driver. Closing the client closes the driver. */
+  public ServerGroup(ConsulConfig config, ConsulDriver driver) {
+    this(config, null, driver);
+  }
+
+  private ServerGroup(
+      ConsulConfig config, @Nullable ConsulTransport transport, ConsulDriver driver) {
     this.config = config;
     this.transport = transport;
-    this.nanoTime = nanoTime;
-    this.random = random;
+    this.driver = driver;
     config.servers().forEach(server -> breakers.put(server, new CircuitBreaker()));
   }
 
@@ -136,32 +147,80 @@ public final class ServerGroup implements AutoCloseable {
       throws ConsulException {
     requests.increment();
     try {
-      ConsulResponse response = transport.execute(server, request, cancellation);
-      if (!response.isSuccess()) {
-        throw refusal(server, request, response);
-      }
-      onSuccess(server);
-      defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
-      if (!request.token().isPresent()
-          && response.headers().knownLeader().orElse(true)
-          && outage.getAndSet(false)) {
-        recoveryListeners.forEach(Runnable::run);
-      }
-      return response;
+      return accept(
+          server, request, requireNonNull(transport).execute(server, request, cancellation));
     } catch (ConsulException e) {
-      if (isServersFault(e)) {
-        onFailure(server, e);
-      }
-      if (!request.token().isPresent() && isOutage(e)) {
-        outage.set(true);
-      }
-      throw e;
+      throw noted(server, request, e);
     }
+  }
+
+  /** Returns the driver that runs the engines of this client. */
+  public ConsulDriver driver() {
+    return driver;
+  }
+
+  /**
+   * Tries the servers in turn until one responds with status 200. If none does, the result is the
+   * last server's failure. Call it on the driver's thread.
+   */
+  public Pending<ConsulResponse> send(ConsulRequest request) {
+    return failOver(order(null).iterator(), request);
+  }
+
+  private Pending<ConsulResponse> failOver(
+      Iterator<ConsulAddress> remaining, ConsulRequest request) {
+    ConsulAddress server = remaining.next();
+    return sendTo(server, request)
+        .recover(
+            e -> {
+              if (!mayWorkElsewhere(e) || !remaining.hasNext()) {
+                throw e;
+              }
+              log.debug("{} at {} failed: {}", request, server, e.getMessage());
+              return failOver(remaining, request);
+            });
+  }
+
+  /**
+   * Sends a request to this server only. A status other than 200 is a failure. Call it on the
+   * driver's thread.
+   */
+  public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
+    requests.increment();
+    return driver
+        .send(server, request)
+        .map(response -> accept(server, request, response))
+        .recover(e -> Pending.failed(noted(server, request, e)));
+  }
+
+  private ConsulResponse accept(
+      ConsulAddress server, ConsulRequest request, ConsulResponse response) throws ConsulException {
+    if (!response.isSuccess()) {
+      throw refusal(server, request, response);
+    }
+    onSuccess(server);
+    defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
+    if (!request.token().isPresent()
+        && response.headers().knownLeader().orElse(true)
+        && outage.getAndSet(false)) {
+      recoveryListeners.forEach(Runnable::run);
+    }
+    return response;
+  }
+
+  private ConsulException noted(ConsulAddress server, ConsulRequest request, ConsulException e) {
+    if (isServersFault(e)) {
+      onFailure(server, e);
+    }
+    if (!request.token().isPresent() && isOutage(e)) {
+      outage.set(true);
+    }
+    return e;
   }
 
   /** Whether every write of this process would fail now, whatever it contains. */
   private synchronized boolean isOutage(ConsulException e) {
-    long now = nanoTime.getAsLong();
+    long now = driver.nanoTime();
     String text = String.valueOf(e.getMessage());
     return text.contains("No cluster leader")
         || text.contains("ACL not found")
@@ -188,7 +247,7 @@ public final class ServerGroup implements AutoCloseable {
     requests.increment();
     AtomicBoolean responded = new AtomicBoolean();
     try {
-      return transport.stream(
+      return requireNonNull(transport).stream(
           server,
           request,
           cancellation,
@@ -235,7 +294,7 @@ public final class ServerGroup implements AutoCloseable {
 
   /** The available servers in random order; if there is none, the next to become available. */
   public synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
-    long now = nanoTime.getAsLong();
+    long now = driver.nanoTime();
     List<ConsulAddress> usable = new ArrayList<>();
     breakers.forEach(
         (server, breaker) -> {
@@ -262,7 +321,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private void shuffle(List<ConsulAddress> list) {
     for (int i = list.size() - 1; i > 0; i--) {
-      Collections.swap(list, i, random.nextInt(i + 1));
+      Collections.swap(list, i, random().nextInt(i + 1));
     }
   }
 
@@ -278,7 +337,7 @@ public final class ServerGroup implements AutoCloseable {
     if (breaker == null) {
       return;
     }
-    long now = nanoTime.getAsLong();
+    long now = driver.nanoTime();
     boolean wasInUse = breaker.allows(now);
     breaker.onFailure(now);
     if (wasInUse) {
@@ -328,16 +387,16 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   public long nanoTime() {
-    return nanoTime.getAsLong();
+    return driver.nanoTime();
   }
 
   public RandomGenerator random() {
-    return random;
+    return driver.random();
   }
 
   /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
   @Override
   public void close() {
-    transport.close();
+    driver.close();
   }
 }

@@ -1,0 +1,48 @@
+package io.paceline.consul.client;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.consul.config.ConsulAddress;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/**
+ * Everything that the engines for Consul need from the outside world: requests, time, timers and
+ * random numbers. The engines use nothing else, so a simulation can run them in virtual time and
+ * repeat a run from its seed.
+ *
+ * <p>A driver has one thread, which runs all tasks, timers and results in turn. The engines' state
+ * belongs to that thread and needs no locks, and no task may block. Other threads may only call
+ * {@link #execute} and {@link #nanoTime}.
+ */
+public interface ConsulDriver extends Executor, AutoCloseable {
+  /** Returns the time of a monotonic clock. Only differences have a meaning. */
+  long nanoTime();
+
+  /** Returns the source of all jitter and of all random choices. */
+  RandomGenerator random();
+
+  /** Runs the task on the driver's thread, after those that are queued. Never runs it in place. */
+  @Override
+  void execute(Runnable task);
+
+  /** Runs the task once after the delay, unless the subscription is closed before. */
+  Subscription schedule(long delayNanos, Runnable task);
+
+  /**
+   * Sends one request to one server. The result is the response, whatever its status. It arrives in
+   * a later task, within the request's deadline. Without a complete response, it fails as {@code
+   * UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
+   */
+  Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request);
+
+  /** Looks up the IP addresses of a host. The list is empty if the name cannot be resolved. */
+  Pending<List<String>> resolve(String host);
+
+  /**
+   * Aborts all requests and timers. Tasks that are already queued still run; later ones are
+   * dropped.
+   */
+  @Override
+  void close();
+}

@@ -1,0 +1,195 @@
+package io.paceline.consul.client;
+
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The future result of a request, or of several requests in a row, on the thread of a {@link
+ * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} and
+ * {@link #onResult}, once. Not thread-safe.
+ *
+ * <p>It differs from a {@code CompletableFuture} in what an engine needs. Cancelling the end of a
+ * chain aborts the request that is in progress, and none of the remaining steps runs. A failure is
+ * always a {@link ConsulException}, which a step may throw. Any other exception of a step is a bug:
+ * it is logged, and fails the chain so that the engine retries.
+ *
+ * @param <T> the result
+ */
+public final class Pending<T> {
+  private static final Logger log = LoggerFactory.getLogger(Pending.class);
+
+  /** The result of work that has no value. */
+  public enum Done {
+    DONE
+  }
+
+  /**
+   * A step of a chain.
+   *
+   * @param <A> its input
+   * @param <B> its result
+   */
+  @FunctionalInterface
+  public interface Step<A, B> {
+    B apply(A input) throws ConsulException;
+  }
+
+  /** An action that ends a chain's work. */
+  @FunctionalInterface
+  public interface Action {
+    void run() throws ConsulException;
+  }
+
+  private @Nullable T value;
+  private @Nullable ConsulException failure;
+  private @Nullable Runnable consumer;
+  private Runnable abort = () -> {};
+  private boolean cancelled;
+
+  /** Returns a result that is already there. */
+  public static <T> Pending<T> of(T value) {
+    Pending<T> result = new Pending<>();
+    result.complete(value);
+    return result;
+  }
+
+  /** Returns the result of work that is already done. */
+  public static Pending<Done> done() {
+    return of(Done.DONE);
+  }
+
+  /** Returns a result that has already failed. */
+  public static <T> Pending<T> failed(ConsulException failure) {
+    Pending<T> result = new Pending<>();
+    result.fail(failure);
+    return result;
+  }
+
+  /** Runs the step for one item after the other, and stops at the first failure. */
+  public static <A> Pending<Done> forEach(Iterable<A> items, Step<A, Pending<?>> step) {
+    return done().then(start -> forRemaining(items.iterator(), step));
+  }
+
+  private static <A> Pending<Done> forRemaining(Iterator<A> items, Step<A, Pending<?>> step)
+      throws ConsulException {
+    while (items.hasNext()) { // a loop, so that steps without a request do not deepen the stack
+      Pending<?> current = step.apply(items.next());
+      if (current.value == null) {
+        return current.then(result -> forRemaining(items, step));
+      }
+    }
+    return done();
+  }
+
+  /** Sets the result, unless there is one already or this is cancelled. */
+  public void complete(T result) {
+    if (isOpen()) {
+      value = result;
+      deliver();
+    }
+  }
+
+  /** Sets the failure, unless there is a result already or this is cancelled. */
+  public void fail(ConsulException cause) {
+    if (isOpen()) {
+      failure = cause;
+      deliver();
+    }
+  }
+
+  /** Sets the action that aborts the work if this is cancelled. */
+  public void onCancel(Runnable action) {
+    abort = action;
+  }
+
+  /** Aborts the work. The consumer is not called. Does nothing if there is a result already. */
+  public void cancel() {
+    if (isOpen()) {
+      cancelled = true;
+      abort.run();
+    }
+  }
+
+  /** Returns whether this has no result yet and is not cancelled. */
+  public boolean isOpen() {
+    return value == null && failure == null && !cancelled;
+  }
+
+  /** Continues with further requests after a success. */
+  public <R> Pending<R> then(Step<T, Pending<R>> next) {
+    return handle(next, Pending::failed);
+  }
+
+  /** Converts the result of a success. */
+  public <R> Pending<R> map(Step<T, R> convert) {
+    return then(result -> of(convert.apply(result)));
+  }
+
+  /** Runs the action after a success. */
+  public Pending<Done> thenRun(Action action) {
+    return map(
+        result -> {
+          action.run();
+          return Done.DONE;
+        });
+  }
+
+  /** Continues after a failure. The step throws the failure if it cannot deal with it. */
+  public Pending<T> recover(Step<ConsulException, Pending<T>> fallback) {
+    return handle(Pending::of, fallback);
+  }
+
+  /** Continues with one of the two steps. A failure of the first is not passed to the second. */
+  public <R> Pending<R> handle(
+      Step<T, Pending<R>> onSuccess, Step<ConsulException, Pending<R>> onFailure) {
+    Pending<R> next = new Pending<>();
+    next.onCancel(this::cancel);
+    onResult(result -> next.follow(onSuccess, result), cause -> next.follow(onFailure, cause));
+    return next;
+  }
+
+  private <A> void follow(Step<A, Pending<T>> step, A input) {
+    Pending<T> source;
+    try {
+      source = step.apply(input);
+    } catch (ConsulException e) {
+      source = failed(e);
+    } catch (RuntimeException e) {
+      log.error("internal error while processing a response of Consul", e);
+      source = failed(new ConsulException(Kind.BAD_RESPONSE, "internal error: " + e, e));
+    }
+    if (cancelled) { // by the step itself
+      source.cancel();
+    } else {
+      onCancel(source::cancel);
+      source.onResult(this::complete, this::fail);
+    }
+  }
+
+  /** Ends the chain. If the result is already there, its listener runs before this returns. */
+  public void onResult(Consumer<T> onSuccess, Consumer<ConsulException> onFailure) {
+    if (consumer != null) {
+      throw new IllegalStateException("a pending result has only one consumer");
+    }
+    consumer =
+        () -> {
+          if (value != null) {
+            onSuccess.accept(value);
+          } else if (failure != null) {
+            onFailure.accept(failure);
+          }
+        };
+    deliver();
+  }
+
+  private void deliver() {
+    if (consumer != null) {
+      consumer.run();
+    }
+  }
+}
