@@ -167,8 +167,6 @@
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>module-info.class</exclude>
-                    <!-- The public suffix list. -->
-                    <exclude>org/publicsuffix/**</exclude>
                     <!-- JNA's native libraries for platforms on which it is not used. -->
                     <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
                     <!-- Unused classes for newer JVMs, and metadata for other tools. -->

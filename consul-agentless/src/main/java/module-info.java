@@ -2,7 +2,7 @@
  * Reads and writes Consul's catalog without a Consul agent. Start with {@link
  * io.paceline.consul.ConsulServers}.
  */
-// Our other modules are compiled later. AutoValue and HttpClient have no module descriptors.
+// Our other modules are compiled later. AutoValue has no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.consul {
   requires static auto.value.annotations;
@@ -13,9 +13,13 @@ module io.paceline.consul {
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
   requires io.paceline.consul.json;
-  requires jdk.net; // for the keepalive options of HttpClient, which cannot declare it
-  requires org.apache.httpcomponents.client5.httpclient5;
-  requires org.apache.httpcomponents.core5.httpcore5;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.codec.http;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires jdk.net; // for the options of TCP keepalive
   requires org.slf4j;
 
   exports io.paceline.consul;

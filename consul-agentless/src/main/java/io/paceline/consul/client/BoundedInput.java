@@ -30,6 +30,11 @@ public final class BoundedInput extends InputStream {
     return read;
   }
 
+  @Override
+  public void close() throws IOException {
+    body.close();
+  }
+
   private void count(int read) throws BodyTooLargeException {
     bytes += read;
     if (bytes > bytesMax) {

@@ -10,22 +10,46 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete response of a Consul server.
- *
- * @param status of HTTP
- * @param body bounded by the transport
- * @param headers the ones that Consul adds
+ * A complete response of a Consul server. The body stays as compressed as it arrived, and is
+ * decompressed while it is read, up to a limit. Immutable.
  */
-public record ConsulResponse(int status, String body, Headers headers) {
+public final class ConsulResponse {
   private static final Gson GSON = new Gson();
+
+  /** A body that is parsed as a stream may be this many times as long as another. */
+  private static final long STREAM_FACTOR = 4;
+
+  private static final int ERROR_BYTES_MAX = 4_096;
+
+  private final int status;
+  private final Headers headers;
+  private final byte[] content;
+  private final boolean gzipped;
+  private final int bytesMax;
+
+  /** Creates a response whose body is not compressed. */
+  public ConsulResponse(int status, String body, Headers headers) {
+    this(status, headers, body.getBytes(UTF_8), false, Integer.MAX_VALUE);
+  }
+
+  ConsulResponse(int status, Headers headers, byte[] content, boolean gzipped, int bytesMax) {
+    this.status = status;
+    this.headers = headers;
+    this.content = content;
+    this.gzipped = gzipped;
+    this.bytesMax = bytesMax;
+  }
 
   /**
    * Consul's response headers. A header that is missing or invalid is absent.
@@ -85,18 +109,64 @@ public record ConsulResponse(int status, String body, Headers headers) {
     return status == 200;
   }
 
-  /** Returns the body as a stream, for a response that is too large to be parsed in one piece. */
-  public InputStream open() {
-    return new ByteArrayInputStream(body.getBytes(UTF_8));
+  /** Returns the status of HTTP. */
+  public int status() {
+    return status;
+  }
+
+  /** Returns the headers that Consul adds. */
+  public Headers headers() {
+    return headers;
+  }
+
+  /**
+   * Returns the body as a stream, for a response that is too large to be parsed in one piece. The
+   * stream fails beyond four times the limit of other responses. The caller closes it.
+   */
+  public InputStream open() throws IOException {
+    return open(STREAM_FACTOR * bytesMax);
+  }
+
+  private InputStream open(long limit) throws IOException {
+    InputStream wire = new ByteArrayInputStream(content);
+    return new BoundedInput(gzipped ? new GZIPInputStream(wire, 8_192) : wire, limit);
+  }
+
+  /**
+   * Returns the body as text.
+   *
+   * @throws UncheckedIOException if it is too large, or cannot be decompressed
+   */
+  public String body() {
+    try (InputStream body = open(bytesMax)) {
+      return new String(body.readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
   }
 
   /** The body as JSON. */
   public JsonElement json() throws ConsulException {
     try {
-      JsonElement json = GSON.fromJson(body, JsonElement.class);
+      JsonElement json = GSON.fromJson(body(), JsonElement.class);
       return json == null ? JsonNull.INSTANCE : json;
     } catch (JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not JSON", e);
+    } catch (UncheckedIOException e) {
+      throw new ConsulException(Kind.BAD_RESPONSE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Returns whether the body of an error begins with a message that contains this text. */
+  boolean mentions(String text) {
+    return errorText().contains(text);
+  }
+
+  private String errorText() {
+    try (InputStream body = open(Long.MAX_VALUE)) {
+      return new String(body.readNBytes(ERROR_BYTES_MAX), UTF_8);
+    } catch (IOException e) {
+      return "the response cannot be decompressed";
     }
   }
 
@@ -112,22 +182,27 @@ public record ConsulResponse(int status, String body, Headers headers) {
 
   /** The error text, truncated because it is remote input that is logged. */
   public String reason() {
-    String line = body.strip().replaceAll("[\\p{Cntrl}]+", " ");
+    String line = errorText().strip().replaceAll("[\\p{Cntrl}]+", " ");
     return line.length() <= 300 ? line : line.substring(0, 300) + "…";
   }
 
   /** The meaning of a status other than 200. */
   public Kind failure() {
     return switch (status) {
-      case 401 -> body.contains("ACL support disabled") ? Kind.ACLS_DISABLED : Kind.BAD_RESPONSE;
+      case 401 -> mentions("ACL support disabled") ? Kind.ACLS_DISABLED : Kind.BAD_RESPONSE;
       case 403 -> Kind.DENIED;
       case 404 -> Kind.NOT_FOUND;
       case 409 -> Kind.CONFLICT;
       case 429 -> Kind.RATE_LIMITED;
       // Any other 503 is that of a proxy, whose server is down.
-      case 503 -> body.contains("rate limit") ? Kind.OVERLOADED : Kind.BAD_RESPONSE;
+      case 503 -> mentions("rate limit") ? Kind.OVERLOADED : Kind.BAD_RESPONSE;
       case 400, 405, 413 -> Kind.REJECTED;
       default -> status >= 500 ? Kind.SERVER_ERROR : Kind.BAD_RESPONSE;
     };
+  }
+
+  @Override
+  public String toString() {
+    return status + " " + reason();
   }
 }

@@ -1,340 +1,222 @@
 package io.paceline.consul.client;
 
-import io.paceline.concurrent.LoggingScheduler;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.client.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.net.UnknownHostException;
+import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.Future;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.zip.GZIPInputStream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import org.apache.hc.client5.http.ConnectTimeoutException;
-import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
-import org.apache.hc.client5.http.config.ConnectionConfig;
-import org.apache.hc.client5.http.config.RequestConfig;
-import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
-import org.apache.hc.client5.http.impl.classic.HttpClients;
-import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
-import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
-import org.apache.hc.client5.http.io.ManagedHttpClientConnection;
-import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
-import org.apache.hc.core5.http.ContentType;
-import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.HttpEntity;
-import org.apache.hc.core5.http.HttpHeaders;
-import org.apache.hc.core5.http.HttpHost;
-import org.apache.hc.core5.http.config.Http1Config;
-import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
-import org.apache.hc.core5.http.impl.io.SocketHolder;
-import org.apache.hc.core5.http.io.SocketConfig;
-import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
-import org.apache.hc.core5.io.CloseMode;
-import org.apache.hc.core5.ssl.SSLContexts;
-import org.apache.hc.core5.util.TimeValue;
-import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport on Apache HttpClient 5 (ADR 65). Its minimal client never retries a request, follows
- * a redirect, keeps a cookie or obeys the JVM's proxy settings.
+ * An asynchronous HTTP/1.1 client for Consul's servers, on one event loop of Netty (ADR 126). It
+ * sends one request to one server. It never retries, follows a redirect, keeps a cookie, obeys the
+ * JVM's proxy settings or logs a header.
+ *
+ * <p>Each request becomes an {@link Exchange}. The {@link ConnectionPool} of its server gives it a
+ * {@link ServerConnection}, which the {@link Dialer} opens if none is idle. The connection passes
+ * the response to the exchange's receiver. A failure, a timeout or a cancellation closes the
+ * connection, because HTTP/1.1 has no other way to abort a request.
+ *
+ * <p>Thread-safe; only {@link #close} blocks.
  */
 public final class HttpTransport implements ConsulTransport {
-  private static final String TOKEN = "X-Consul-Token";
-  private static final String GZIP = "gzip";
-  private static final ContentType JSON = ContentType.create("application/json");
-  private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
-  private static final List<String> HOP_HEADERS =
-      List.of(
-          "Connection", "Keep-Alive", "Transfer-Encoding", "Content-Length", "Content-Encoding");
-
-  /** The connections of a pool to all servers, as a multiple of those to one. */
-  private static final int TOTAL_FACTOR = 3;
-
-  /** Shorter than the 120 s after which a server closes an idle connection. */
-  private static final TimeValue CONNECTION_LIFE = TimeValue.ofSeconds(90);
-
-  /** Longer than the time between probes, and between renewals of a session. */
+  /** Longer than the time between renewals of a session, and shorter than a server's 120 s. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-  private static final TimeValue VALIDATE_AFTER = TimeValue.ofMilliseconds(500);
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  /**
-   * Probes start after 10 s and fail after another 15 s. A blocking query is silent for a minute,
-   * so a dead host would otherwise go unnoticed that long.
-   */
-  private static final SocketConfig KEEP_ALIVE =
-      SocketConfig.custom()
-          .setSoKeepAlive(true)
-          .setTcpKeepIdle(10)
-          .setTcpKeepInterval(5)
-          .setTcpKeepCount(3)
-          .build();
+  private record Route(ConsulAddress server, Pool pool) {}
 
   private final ConsulConfig config;
-  private final Map<Pool, CloseableHttpClient> clients = new EnumMap<>(Pool.class);
-  private final List<PoolingHttpClientConnectionManager> pools = new ArrayList<>();
-  private final LoggingScheduler deadlines =
-      new LoggingScheduler(new OwnedThreads("paceline-consul-deadlines"));
-  private volatile boolean closed;
+  private final Duration idleMax;
+  private final OwnedThreads thread =
+      new OwnedThreads(work -> new FastThreadLocalThread(work, "paceline-consul-io"));
+  private final EventLoopGroup group;
+  private final EventLoop loop;
+  private final Dialer dialer;
+  private boolean closed; // guarded by this
 
+  // owned by the event loop
+  private final Map<Route, ConnectionPool> pools = new HashMap<>();
+  private final Set<Exchange> exchanges = new LinkedHashSet<>();
+
+  /** Creates the client. Its thread starts with the first request. */
   public HttpTransport(ConsulConfig config) {
     this(config, IDLE_MAX);
   }
 
+  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 7)
   HttpTransport(ConsulConfig config, Duration idleMax) {
     this.config = config;
-    deadlines.setRemoveOnCancelPolicy(true);
-    for (Pool pool : Pool.values()) {
-      clients.put(pool, client(pool, idleMax));
-    }
-  }
-
-  private CloseableHttpClient client(Pool pool, Duration idleMax) {
-    var connections =
-        PoolingHttpClientConnectionManagerBuilder.create()
-            .setMaxConnPerRoute(pool.connections())
-            .setMaxConnTotal(pool.connections() * TOTAL_FACTOR)
-            .setConnectionFactory(unbound -> new UnloggedConnection())
-            .setTlsSocketStrategy(
-                (socket, host, port, settings, context) -> secure(socket, host, port))
-            .setDefaultSocketConfig(KEEP_ALIVE)
-            .setDefaultConnectionConfig(
-                ConnectionConfig.custom()
-                    .setConnectTimeout(Timeout.of(config.connectTimeout()))
-                    .setTimeToLive(CONNECTION_LIFE)
-                    .setValidateAfterInactivity(VALIDATE_AFTER)
-                    .build())
-            .build();
-    pools.add(connections);
-    // A pool looks at a connection only to use it, so it would keep those to a former server.
-    long sweepNanos = idleMax.toNanos() / 3;
-    var unused =
-        deadlines.scheduleWithFixedDelay(
-            () -> connections.closeIdle(TimeValue.of(idleMax)),
-            sweepNanos,
-            sweepNanos,
-            TimeUnit.NANOSECONDS);
-    return HttpClients.createMinimal(connections);
+    this.idleMax = idleMax;
+    this.group = new NioEventLoopGroup(1, thread);
+    this.loop = group.next();
+    this.dialer = new Dialer(config, loop);
   }
 
   /**
-   * The JDK verifies the name in the server's certificate during the handshake (RFC 2818): that of
-   * its address, unless another is set.
+   * Sends a request and buffers the response. Cancelling the future aborts the request.
+   *
+   * @return the response, whatever its status; completed on the event loop. It fails with {@link
+   *     ConsulException} if there is no complete response
    */
-  private SSLSocket secure(Socket socket, String host, int port) throws IOException {
-    SSLContext context = config.tls().orElseGet(SSLContexts::createSystemDefault);
-    String name = config.tlsServerName().orElse(host);
-    // A new factory for each connection, because the context may have reloaded its files.
-    var secured = (SSLSocket) context.getSocketFactory().createSocket(socket, name, port, true);
-    SSLParameters parameters = secured.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    secured.setSSLParameters(parameters);
-    secured.startHandshake();
-    return secured;
+  public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
+    Buffer buffer = new Buffer();
+    Exchange exchange = newExchange(server, request.toWire(), buffer);
+    buffer.response.whenComplete(
+        (response, failure) -> {
+          if (buffer.response.isCancelled()) {
+            onLoop(exchange::cancel);
+          }
+        });
+    start(exchange);
+    return buffer.response;
+  }
+
+  /** Sends a request whose response is read while it arrives. */
+  public StreamedResponse open(ConsulAddress server, WireRequest request) {
+    StreamedResponse response = new StreamedResponse(this, server, request);
+    start(response.exchange());
+    return response;
+  }
+
+  /** Looks up the addresses of a host, without blocking. */
+  CompletableFuture<List<InetAddress>> resolve(String host) {
+    return dialer.resolve(host);
+  }
+
+  /** Returns whether nothing was sent before the failure, so that a write can be retried. */
+  public static boolean wasNotSent(ConsulException e) {
+    return e.getCause() instanceof Exchange.NotSentException;
+  }
+
+  Exchange newExchange(ConsulAddress server, WireRequest request, Exchange.Receiver receiver) {
+    return new Exchange(loop, server, request, receiver);
+  }
+
+  private void start(Exchange exchange) {
+    if (!onLoop(() -> dispatch(exchange))) {
+      exchange.receiver.onFailure(new ConsulException(Kind.CANCELLED, "closed"));
+    }
+  }
+
+  /** Runs the task on the event loop and returns true, unless this is closed. */
+  synchronized boolean onLoop(Runnable task) {
+    if (!closed) {
+      loop.execute(LoggedTask.of(task));
+    }
+    return !closed;
+  }
+
+  private void dispatch(Exchange exchange) {
+    exchanges.add(exchange);
+    exchange.onEnd(() -> exchanges.remove(exchange));
+    // If this host has a new address, each idle connection would time out too.
+    exchange.startDeadline(() -> List.copyOf(pools.values()).forEach(ConnectionPool::closeIdle));
+    pools
+        .computeIfAbsent(
+            new Route(exchange.server, exchange.request.pool()),
+            route -> new ConnectionPool(config, dialer, idleMax, () -> pools.remove(route)))
+        .send(exchange);
   }
 
   @Override
   public ConsulResponse execute(
       ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException {
-    return stream(
-        server, request.toWire(), cancellation, ConsulResponse.reader(config.bodyBytesMax()));
+    CompletableFuture<ConsulResponse> response = fetch(server, request);
+    cancellation.onCancel(() -> response.cancel(false));
+    try {
+      return response.join();
+    } catch (java.util.concurrent.CancellationException e) {
+      throw new ConsulException(Kind.CANCELLED, "closed while waiting for " + server);
+    } catch (java.util.concurrent.CompletionException e) {
+      throw (ConsulException) requireNonNull(e.getCause());
+    }
   }
 
   @Override
   public <T> T stream(
       ConsulAddress server, WireRequest wanted, Cancellation cancellation, ResponseReader<T> reader)
       throws ConsulException {
-    if (closed) {
-      throw new ConsulException(Kind.CANCELLED, "closed");
-    }
-    HttpHost host = new HttpHost(server.tls() ? "https" : "http", server.host(), server.port());
-    HttpUriRequestBase request = request(wanted);
-    // The socket timeout restarts with each byte, so a slow response needs an overall deadline.
-    Future<?> deadline =
-        deadlines.schedule(request::cancel, wanted.deadline().toMillis(), TimeUnit.MILLISECONDS);
-    cancellation.onCancel(request::cancel);
-    try {
-      ClassicHttpResponse response =
-          Objects.requireNonNull(clients.get(wanted.pool())).executeOpen(host, request, null);
-      long lengthMax = config.bodyBytesMax();
-      if (wanted.pool() == Pool.FORWARDED) { // from here on the client sets the pace and the limit
-        deadline.cancel(false);
-        lengthMax = Long.MAX_VALUE;
-      }
-      InputStream body = content(response.getEntity(), lengthMax);
-      T result = reader.read(response.getCode(), headers(response), body);
-      if (body.read() < 0) {
-        body.close(); // returns the connection to its pool
-      }
-      return result;
-    } catch (IOException | RuntimeException e) {
-      if (closed || cancellation.isCancelled()) {
-        throw new ConsulException(Kind.CANCELLED, "closed while waiting for " + server);
-      }
-      if (isTimeout(e, request.isCancelled())) {
-        // If this host has a new address, each idle connection would time out too.
-        pools.forEach(pool -> pool.closeIdle(TimeValue.ZERO_MILLISECONDS));
-      }
-      throw explain(e, server, wanted, request.isCancelled());
-    } finally {
-      deadline.cancel(false);
-      cancellation.onCancel(() -> {});
-      // Drops a connection with an unread body. Closing the response would read it, however long.
-      request.cancel();
-    }
+    StreamedResponse response = open(server, wanted);
+    cancellation.onCancel(response::close);
+    return response.read(reader);
   }
 
-  private HttpUriRequestBase request(WireRequest wanted) {
-    var request = new HttpUriRequestBase(wanted.method(), URI.create(wanted.target()));
-    request.setConfig(
-        RequestConfig.custom()
-            .setConnectionRequestTimeout(Timeout.of(config.connectTimeout()))
-            .setResponseTimeout(Timeout.of(wanted.deadline()))
-            .build());
-    request.setHeader(HttpHeaders.USER_AGENT, "paceline");
-    if (wanted.pool() != Pool.FORWARDED) {
-      // Consul compresses even the few bytes of a typical forwarded response, which only delays it.
-      request.setHeader(HttpHeaders.ACCEPT_ENCODING, GZIP);
-    }
-    wanted.headers().forEach(request::setHeader);
-    ConsulToken token = wanted.token().orElse(config.token());
-    if (token.isPresent()) {
-      request.setHeader(TOKEN, token.secret());
-    }
-    if (!WITHOUT_BODY.contains(wanted.method())) {
-      request.setEntity(new ByteArrayEntity(wanted.body().toByteArray(), JSON));
-    }
-    return request;
-  }
-
-  private static Map<String, String> headers(ClassicHttpResponse response) {
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    for (Header header : response.getHeaders()) {
-      headers.putIfAbsent(header.getName(), header.getValue());
-    }
-    HOP_HEADERS.forEach(headers::remove);
-    return headers;
-  }
-
-  private static InputStream content(@Nullable HttpEntity entity, long lengthMax)
-      throws IOException {
-    if (entity == null) {
-      return InputStream.nullInputStream();
-    }
-    if (entity.getContentLength() > lengthMax) {
-      throw new BodyTooLargeException(lengthMax);
-    }
-    InputStream content = entity.getContent();
-    return GZIP.equalsIgnoreCase(entity.getContentEncoding())
-        ? new GZIPInputStream(content)
-        : content;
-  }
-
-  private static boolean isTimeout(Exception e, boolean expired) {
-    return expired
-        || (e instanceof SocketTimeoutException && !(e instanceof ConnectTimeoutException));
-  }
-
-  private static ConsulException explain(
-      Exception e, ConsulAddress server, WireRequest request, boolean expired) {
-    if (e instanceof BodyTooLargeException) {
-      return new ConsulException(Kind.BAD_RESPONSE, server + ": " + e.getMessage(), e);
-    }
-    if (e instanceof ConnectionRequestTimeoutException
-        || e.getCause() instanceof TimeoutException) {
-      return new ConsulException(Kind.OVERLOADED, "too many concurrent requests to " + server, e);
-    }
-    if (isTimeout(e, expired)) {
-      return new ConsulException(
-          Kind.UNREACHABLE, server + ": no response within " + request.deadline(), e);
-    }
-    if (e instanceof RuntimeException) { // of HttpClient or the reader, for a malformed response
-      return new ConsulException(Kind.BAD_RESPONSE, server + " sent an invalid response: " + e, e);
-    }
-    String what = Objects.requireNonNullElse(e.getMessage(), e.toString());
-    return new ConsulException(Kind.UNREACHABLE, server + ": " + what, e);
-  }
-
-  /**
-   * Whether the failure came before any of the request was sent, so that a write can be retried.
-   */
-  public static boolean wasNotSent(ConsulException e) {
-    Throwable cause = e.getCause();
-    return cause instanceof ConnectException
-        || cause instanceof ConnectTimeoutException
-        || cause instanceof NoRouteToHostException
-        || cause instanceof UnknownHostException
-        || cause instanceof SSLHandshakeException;
-  }
-
+  /** Fails the requests in progress, closes all connections, and waits for the thread's end. */
   @Override
   public void close() {
-    closed = true;
-    deadlines.shutdownNow();
-    clients.values().forEach(client -> client.close(CloseMode.IMMEDIATE));
+    synchronized (this) {
+      onLoop(() -> List.copyOf(exchanges).forEach(Exchange::cancel));
+      closed = true;
+    }
+    group.shutdownGracefully(0, CLOSE_MAX.toSeconds(), TimeUnit.SECONDS);
+    thread.join(CLOSE_MAX);
   }
 
-  /** HttpClient's own connections log all headers at debug level, including the token. */
-  private static final class UnloggedConnection extends DefaultBHttpClientConnection
-      implements ManagedHttpClientConnection {
-    private volatile boolean aborted;
+  /** Collects a body as it is on the wire. It is decompressed only while it is parsed. */
+  private final class Buffer implements Exchange.Receiver {
+    final CompletableFuture<ConsulResponse> response = new CompletableFuture<>();
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private @Nullable HttpResponse head;
 
-    UnloggedConnection() {
-      super(Http1Config.DEFAULT);
+    @Override
+    public void onHead(HttpResponse received, Exchange exchange) throws IOException {
+      head = received;
+      requireRoomFor(HttpUtil.getContentLength(received, 0L));
     }
 
-    /** A request may be aborted before it has a socket, for example while a name is resolved. */
     @Override
-    protected void bind(SocketHolder socket) throws IOException {
-      super.bind(socket);
-      if (aborted) {
-        throw new InterruptedIOException("aborted");
+    public void onContent(ByteBuf part, Exchange exchange) throws IOException {
+      requireRoomFor(part.readableBytes());
+      part.readBytes(body, part.readableBytes());
+    }
+
+    private void requireRoomFor(long bytes) throws IOException {
+      if (bytes > config.bodyBytesMax() - body.size()) {
+        throw new BodyTooLargeException(config.bodyBytesMax());
       }
     }
 
     @Override
-    public void close(CloseMode mode) {
-      aborted = true;
-      super.close(mode);
+    public void onEnd() {
+      HttpResponse received = requireNonNull(head);
+      response.complete(
+          new ConsulResponse(
+              received.status().code(),
+              ConsulResponse.Headers.parse(received.headers()::get),
+              body.toByteArray(),
+              "gzip".equalsIgnoreCase(received.headers().get("Content-Encoding")),
+              config.bodyBytesMax()));
     }
 
     @Override
-    public @Nullable Socket getSocket() {
-      SocketHolder holder = getSocketHolder();
-      return holder == null ? null : holder.getSocket();
+    public void onFailure(ConsulException failure) {
+      response.completeExceptionally(failure);
     }
-
-    @Override
-    public void passivate() {} // each request sets its own timeout
-
-    @Override
-    public void activate() {}
   }
 }

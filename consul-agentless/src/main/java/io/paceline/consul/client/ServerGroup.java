@@ -3,6 +3,7 @@ package io.paceline.consul.client;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.Unloading;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ConsulException;
@@ -81,17 +82,14 @@ public final class ServerGroup implements AutoCloseable {
   /** Creates the client without connecting. */
   public static ServerGroup of(ConsulConfig config) {
     RequiredLibraries.of("the Consul client")
-        .require(
-            "org.apache.httpcomponents.core5", "httpcore5", "org.apache.hc.core5.http.HttpRequest")
-        .require(
-            "org.apache.httpcomponents.client5",
-            "httpclient5",
-            "org.apache.hc.client5.http.classic.HttpClient")
+        .requireNetty()
+        .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
         .require("com.google.code.gson", "gson", "com.google.gson.JsonElement")
         .require(
             "com.github.ben-manes.caffeine",
             "caffeine",
             "com.github.benmanes.caffeine.cache.Cache");
+    Unloading.initializeNetty();
     return new ServerGroup(config, new HttpTransport(config), System::nanoTime, new Random());
   }
 
@@ -267,7 +265,7 @@ public final class ServerGroup implements AutoCloseable {
   public static ConsulException refusal(
       ConsulAddress server, ConsulRequest request, ConsulResponse response) {
     String text = server + " answers " + response.status() + " to " + request;
-    boolean denied = response.body().contains("Permission denied"); // in a transaction it is a 409
+    boolean denied = response.mentions("Permission denied"); // in a transaction it is a 409
     Kind kind = denied ? Kind.DENIED : response.failure();
     return new ConsulException(kind, text + ": " + response.reason());
   }

@@ -9,6 +9,7 @@ import io.paceline.consul.status.ConsulException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,19 @@ final class ThreadDriver implements ConsulDriver {
   @Override
   public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
     Pending<ConsulResponse> result = new Pending<>();
+    if (transport instanceof HttpTransport http) {
+      CompletableFuture<ConsulResponse> response = http.fetch(server, request);
+      result.onCancel(() -> response.cancel(false));
+      response.whenComplete(
+          (received, failure) -> {
+            if (failure == null) {
+              execute(() -> result.complete(received));
+            } else if (failure instanceof ConsulException e) { // and not cancelled
+              execute(() -> result.fail(e));
+            }
+          });
+      return result;
+    }
     Cancellation cancellation = new Cancellation();
     result.onCancel(cancellation::cancel);
     SharedThreads.EXECUTOR.execute(

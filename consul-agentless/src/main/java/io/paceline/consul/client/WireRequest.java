@@ -24,12 +24,12 @@ public record WireRequest(
     Pool pool) {
   /**
    * Each kind of request has its own connections, so that no kind starves another. Together they
-   * stay below Consul's default {@code http_max_conns_per_client} of 200.
+   * stay within Consul's default {@code http_max_conns_per_client} of 200.
    */
   public enum Pool {
     CONTROL(8),
-    WATCHES(68),
-    FORWARDED(124);
+    WATCHES(76),
+    FORWARDED(116);
 
     private final int connections;
 

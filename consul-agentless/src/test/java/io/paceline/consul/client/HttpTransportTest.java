@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.concurrent.Futures;
 import io.paceline.consul.client.ConsulRequest.Method;
+import io.paceline.consul.client.WireRequest.Pool;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.status.ConsulException;
@@ -26,7 +29,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +45,6 @@ final class HttpTransportTest {
   private static final ConsulRequest READ = ConsulRequest.get(LONG, "status", "leader");
   private static final String SECRET = "7d2f6a0e-secret";
 
-  private final Cancellation over = new Cancellation();
   private ScriptedServer server;
   private HttpTransport transport;
 
@@ -57,13 +61,20 @@ final class HttpTransportTest {
 
   @AfterEach
   void stop() throws IOException {
-    over.cancel();
     transport.close();
     server.close();
   }
 
   private ConsulResponse execute(ConsulRequest request) throws ConsulException {
-    return transport.execute(server.address(), request, new Cancellation());
+    return fetch(transport, request);
+  }
+
+  private ConsulResponse fetch(HttpTransport client, ConsulRequest request) throws ConsulException {
+    try {
+      return client.fetch(server.address(), request).join();
+    } catch (CompletionException e) {
+      throw (ConsulException) Futures.unwrap(e);
+    }
   }
 
   private ConsulException failure(ConsulRequest request) {
@@ -88,7 +99,7 @@ final class HttpTransportTest {
   void without_a_token_there_is_no_empty_header() throws ConsulException {
     try (HttpTransport anonymous =
         new HttpTransport(ConsulConfig.of(server.address().toString()))) {
-      anonymous.execute(server.address(), READ, new Cancellation());
+      fetch(anonymous, READ);
     }
     assertThat(server.received().get(0).headers()).doesNotContainKey("x-consul-token");
   }
@@ -97,7 +108,7 @@ final class HttpTransportTest {
   void connection_to_a_server_that_is_no_longer_used_is_closed() throws ConsulException {
     ConsulConfig config = ConsulConfig.of(server.address().toString());
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
-      brief.execute(server.address(), READ, new Cancellation());
+      fetch(brief, READ);
 
       awaitClosedConnections();
     }
@@ -122,9 +133,8 @@ final class HttpTransportTest {
 
   @Test
   @Promise("C4")
-  void token_is_in_no_log_even_if_httpclient_may_write_headers_there() throws ConsulException {
-    assertThat(LoggerFactory.getLogger("org.apache.hc.client5.http.headers").isDebugEnabled())
-        .isTrue();
+  void token_is_in_no_log_even_at_the_lowest_level() throws ConsulException {
+    assertThat(LoggerFactory.getLogger(HttpTransport.class).isTraceEnabled()).isTrue();
     PrintStream console = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
@@ -211,7 +221,7 @@ final class HttpTransportTest {
           while (true) { // each byte starts a socket's own time-out again
             out.write('x');
             out.flush();
-            over.sleep(TimeUnit.MILLISECONDS.toNanos(20));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
           }
         });
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(300), "status", "leader"));
@@ -267,7 +277,9 @@ final class HttpTransportTest {
   @Test
   void small_answer_that_unfolds_to_a_large_one_is_refused() throws IOException {
     assertThat(answerCompressed(new byte[10_000_000])).isLessThan(64 * 1024);
-    assertThat(failure(READ).kind()).isEqualTo(Kind.BAD_RESPONSE);
+    assertThat(catchThrowableOfType(ConsulException.class, () -> execute(READ).json()).kind())
+        .isEqualTo(Kind.BAD_RESPONSE);
+    assertThatThrownBy(() -> execute(READ).open().readAllBytes()).hasMessageContaining("more than");
   }
 
   @Test
@@ -300,7 +312,9 @@ final class HttpTransportTest {
           out.flush();
           return true;
         });
-    assertThat(execute(READ)).isEqualTo(new ConsulResponse(204, "", ConsulResponse.Headers.NONE));
+    ConsulResponse response = execute(READ);
+    assertThat(response.status()).isEqualTo(204);
+    assertThat(response.body()).isEmpty();
   }
 
   @Test
@@ -328,25 +342,71 @@ final class HttpTransportTest {
   }
 
   @Test
-  void blocked_call_ends_when_it_is_cancelled_and_its_connection_with_it() throws Exception {
+  void cancelled_request_closes_its_connection() {
     server.script((request, out) -> true);
-    Cancellation cancellation = new Cancellation();
-    CompletableFuture<ConsulException> ended =
-        CompletableFuture.supplyAsync(
-            () ->
-                catchThrowableOfType(
-                    ConsulException.class,
-                    () -> transport.execute(server.address(), READ, cancellation)));
+    CompletableFuture<ConsulResponse> blocked = transport.fetch(server.address(), READ);
     await().until(() -> server.received().size() == 1);
-    cancellation.cancel();
-    assertThat(ended.get(5, TimeUnit.SECONDS).kind()).isEqualTo(Kind.CANCELLED);
+    blocked.cancel(false);
     awaitClosedConnections();
-    assertThat(failureWith(cancellation).kind()).isEqualTo(Kind.CANCELLED);
   }
 
-  private ConsulException failureWith(Cancellation cancellation) {
-    return catchThrowableOfType(
-        ConsulException.class, () -> transport.execute(server.address(), READ, cancellation));
+  @Test
+  void close_fails_the_requests_in_progress_and_later_ones() {
+    server.script((request, out) -> true);
+    CompletableFuture<ConsulResponse> blocked = transport.fetch(server.address(), READ);
+    await().until(() -> server.received().size() == 1);
+    transport.close();
+    assertThatThrownBy(blocked::join).hasMessageContaining("closed");
+    assertThat(failure(READ).kind()).isEqualTo(Kind.CANCELLED);
+  }
+
+  @Test
+  void request_beyond_the_limit_takes_the_next_free_connection_and_delays_no_other_kind()
+      throws ConsulException {
+    server.script(
+        (request, out) -> request.path().contains("held") || ScriptedServer.write(out, 200, ""));
+    ConsulConfig patient =
+        ConsulConfig.builder(server.address().toString()).connectTimeout(LONG).build();
+    try (HttpTransport client = new HttpTransport(patient)) {
+      List<CompletableFuture<ConsulResponse>> held =
+          Stream.generate(() -> client.fetch(server.address(), ConsulRequest.get(LONG, "held")))
+              .limit(Pool.CONTROL.connections())
+              .toList();
+      CompletableFuture<ConsulResponse> waiting = client.fetch(server.address(), READ);
+      fetch(client, READ.with("index", "1"));
+      assertThat(waiting).isNotDone();
+
+      held.get(0).cancel(false);
+      assertThat(waiting.join().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void pools_stay_within_the_200_connections_that_consul_allows() {
+    assertThat(Stream.of(Pool.values()).mapToInt(Pool::connections).sum()).isLessThanOrEqualTo(200);
+  }
+
+  @Test
+  void name_is_resolved_and_an_unknown_one_counts_as_not_sent() {
+    int port = server.address().port();
+    assertThat(transport.fetch(ConsulAddress.of(false, "localhost", port), READ).join().status())
+        .isEqualTo(200);
+    assertThatThrownBy(transport.fetch(ConsulAddress.of(false, "no:host", port), READ)::join)
+        .cause()
+        .matches(e -> HttpTransport.wasNotSent((ConsulException) e));
+  }
+
+  @Test
+  void streamed_response_may_be_longer_than_a_buffered_one() throws ConsulException {
+    server.script(ScriptedServer.always(200, "x".repeat(3_000_000)));
+    for (int i = 0; i < 2; i++) {
+      byte[] body =
+          transport
+              .open(server.address(), READ.toWire())
+              .read((status, headers, in) -> in.readAllBytes());
+      assertThat(body.length).isEqualTo(3_000_000);
+    }
+    assertThat(server.connections()).isEqualTo(1);
   }
 
   /** By the kernel's own word, in which 2 is the timer that asks a silent peer, in 1/100 s. */

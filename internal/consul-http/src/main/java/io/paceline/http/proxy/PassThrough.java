@@ -26,8 +26,8 @@ public final class PassThrough implements AutoCloseable {
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";
 
-  /** Half of the proxy's 24 threads for requests that do not block. */
-  private static final int SLOW_CLIENTS_MAX = 12;
+  /** Half of the proxy's 16 threads for requests that do not block. */
+  private static final int SLOW_CLIENTS_MAX = 8;
 
   private final Semaphore slowClients = new Semaphore(SLOW_CLIENTS_MAX);
   private final ConsulProxy proxy;

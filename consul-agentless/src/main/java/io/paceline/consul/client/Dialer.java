@@ -1,0 +1,196 @@
+package io.paceline.consul.client;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.NoSuchAlgorithmException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import jdk.net.ExtendedSocketOptions;
+
+/** Opens connections to servers: it resolves the name, tries each address, and sets up TLS. */
+final class Dialer {
+  /** Without a pool, which would keep more memory than these few connections need. */
+  private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
+
+  private final ConsulConfig config;
+  private final EventLoop loop;
+  private final Map<String, CompletableFuture<List<InetAddress>>> lookups =
+      new ConcurrentHashMap<>();
+
+  Dialer(ConsulConfig config, EventLoop loop) {
+    this.config = config;
+    this.loop = loop;
+  }
+
+  /**
+   * Looks up the addresses of a host. The JVM's resolver blocks, so a name is resolved on a shared
+   * thread, and only once at a time. Thread-safe.
+   */
+  CompletableFuture<List<InetAddress>> resolve(String host) {
+    CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
+    CompletableFuture<List<InetAddress>> running = lookups.putIfAbsent(host, addresses);
+    if (running != null) {
+      return running;
+    }
+    Runnable lookup =
+        () -> {
+          try {
+            addresses.complete(List.of(InetAddress.getAllByName(host)));
+          } catch (UnknownHostException | RuntimeException e) {
+            addresses.completeExceptionally(e);
+          } finally {
+            lookups.remove(host);
+          }
+        };
+    if (isIpAddress(host)) {
+      lookup.run();
+    } else {
+      SharedThreads.EXECUTOR.execute(lookup);
+    }
+    return addresses;
+  }
+
+  private static boolean isIpAddress(String host) {
+    return host.contains(":") || NetUtil.isValidIpV4Address(host);
+  }
+
+  /**
+   * Connects to a server. Call it on the event loop, where the future completes too. Cancelling the
+   * future closes the socket.
+   */
+  CompletableFuture<Channel> dial(ConsulAddress server) {
+    CompletableFuture<Channel> ready = new CompletableFuture<>();
+    resolve(server.host())
+        .whenCompleteAsync(
+            (addresses, failure) -> {
+              if (failure != null) {
+                ready.completeExceptionally(Futures.unwrap(failure));
+              } else {
+                connect(server, addresses.iterator(), ready);
+              }
+            },
+            loop);
+    return ready;
+  }
+
+  private void connect(
+      ConsulAddress server, Iterator<InetAddress> addresses, CompletableFuture<Channel> ready) {
+    if (ready.isDone()) {
+      return;
+    }
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioSocketChannel.class)
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) Math.min(config.connectTimeout().toMillis(), Integer.MAX_VALUE))
+            .option(ChannelOption.ALLOCATOR, ALLOCATOR)
+            .handler(new Setup())
+            .connect(addresses.next(), server.port());
+    Channel channel = connecting.channel();
+    ready.whenComplete(
+        (open, failure) -> {
+          if (failure != null && channel.isRegistered()) {
+            channel.close();
+          }
+        });
+    Runnable onAttempt =
+        () -> {
+          if (connecting.isSuccess() && server.tls()) {
+            secure(server, channel, ready);
+          } else if (connecting.isSuccess()) {
+            ready.complete(channel);
+          } else if (addresses.hasNext()) {
+            connect(server, addresses, ready);
+          } else {
+            ready.completeExceptionally(connecting.cause());
+          }
+        };
+    if (connecting.isDone()) { // without a socket, Netty would call a listener on another thread
+      onAttempt.run();
+    } else {
+      connecting.addListener(done -> onAttempt.run());
+    }
+  }
+
+  /**
+   * The JDK verifies the name in the server's certificate during the handshake (RFC 2818): that of
+   * its address, unless another is set.
+   */
+  private void secure(ConsulAddress server, Channel channel, CompletableFuture<Channel> ready) {
+    SSLEngine engine;
+    try {
+      SSLContext context = config.tls().isPresent() ? config.tls().get() : SSLContext.getDefault();
+      engine = context.createSSLEngine(config.tlsServerName().orElse(server.host()), server.port());
+    } catch (NoSuchAlgorithmException | RuntimeException e) {
+      ready.completeExceptionally(e);
+      return;
+    }
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
+    SslHandler tls = new SslHandler(engine);
+    tls.setHandshakeTimeoutMillis(0); // the deadline of the request applies
+    channel.pipeline().addFirst(tls);
+    tls.handshakeFuture()
+        .addListener(
+            handshake -> {
+              if (handshake.isSuccess()) {
+                ready.complete(channel);
+              } else {
+                ready.completeExceptionally(handshake.cause());
+              }
+            });
+  }
+
+  /** Prepares a socket, and handles its errors until the connection is in use. */
+  private static final class Setup extends ChannelInboundHandlerAdapter {
+    /**
+     * Keepalive probes start after 10 s and fail after another 15 s. A blocking query is silent for
+     * minutes, so a dead host would otherwise go unnoticed that long. A platform that lacks one of
+     * the options ignores it.
+     */
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      var options = context.channel().config();
+      options.setOption(ChannelOption.SO_KEEPALIVE, true);
+      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), 10);
+      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), 5);
+      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), 3);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      if (context.pipeline().last() instanceof ServerConnection) {
+        context.fireExceptionCaught(cause);
+      } else {
+        context.close(); // the failure of the handshake reports the cause
+      }
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.paceline.consul.client;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponse;
+import io.paceline.concurrent.LoggedTask;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request on its way through the transport, from the wait for a connection to the last byte of
+ * the response. It ends exactly once. It belongs to the transport's event loop.
+ */
+final class Exchange {
+  /** Gets the response on the event loop, and must not block. */
+  interface Receiver {
+    /** Takes the status and the headers. An exception rejects the response. */
+    void onHead(HttpResponse head, Exchange exchange) throws IOException;
+
+    /** Takes a part of the body, which is valid during the call. An exception rejects it. */
+    void onContent(ByteBuf part, Exchange exchange) throws IOException;
+
+    void onEnd();
+
+    void onFailure(ConsulException failure);
+  }
+
+  final ConsulAddress server;
+  final WireRequest request;
+  final Receiver receiver;
+
+  private final EventLoop loop;
+  private Runnable onAbort = () -> {};
+  private Runnable onEnd = () -> {};
+  private @Nullable ServerConnection connection;
+  private @Nullable Future<?> deadline;
+  private boolean ended;
+
+  Exchange(EventLoop loop, ConsulAddress server, WireRequest request, Receiver receiver) {
+    this.loop = loop;
+    this.server = server;
+    this.request = request;
+    this.receiver = receiver;
+  }
+
+  /** Starts the time limit for the whole exchange, and runs the action if that has ended it. */
+  void startDeadline(Runnable onTimeout) {
+    deadline =
+        after(
+            request.deadline(),
+            () -> {
+              fail(new ConsulException(Kind.UNREACHABLE, silence()));
+              onTimeout.run();
+            });
+  }
+
+  String silence() {
+    return server + ": no response within " + request.deadline();
+  }
+
+  /** Ends the time limit, because the receiver sets the pace from now on. */
+  void stopDeadline() {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+  }
+
+  Future<?> after(Duration delay, Runnable task) {
+    return loop.schedule(LoggedTask.of(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Sets what releases the exchange's place in a queue, or its connection, after a failure. */
+  void onAbort(Runnable action) {
+    onAbort = action;
+  }
+
+  void onEnd(Runnable action) {
+    onEnd = action;
+  }
+
+  void attach(ServerConnection sending) {
+    connection = sending;
+    onAbort(sending::close);
+  }
+
+  /** Stops or resumes reading the response. TCP then slows the server down. */
+  void setReading(boolean reading) {
+    if (connection != null && !ended) {
+      connection.setReading(reading);
+    }
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  void succeed() {
+    if (end()) {
+      receiver.onEnd();
+    }
+  }
+
+  void cancel() {
+    fail(new ConsulException(Kind.CANCELLED, "closed while waiting for " + server));
+  }
+
+  /** Ends the exchange because the connection has failed, or could not be opened. */
+  void failUnreachable(Throwable cause) {
+    String what = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    Throwable marked = connection == null ? new NotSentException(cause) : cause;
+    fail(new ConsulException(Kind.UNREACHABLE, server + ": " + what, marked));
+  }
+
+  void fail(ConsulException failure) {
+    if (end()) {
+      onAbort.run();
+      receiver.onFailure(failure);
+    }
+  }
+
+  private boolean end() {
+    boolean first = !ended;
+    ended = true;
+    stopDeadline();
+    onEnd.run();
+    return first;
+  }
+
+  /** The cause of a failure that came before any byte of the request was sent. */
+  static final class NotSentException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NotSentException(Throwable cause) {
+      super(cause);
+    }
+  }
+}
