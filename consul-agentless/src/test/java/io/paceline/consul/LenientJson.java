@@ -8,37 +8,37 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** Lets a test look at JSON without the records under test. A missing value counts as empty. */
-final class LenientJson {
+public final class LenientJson {
   private LenientJson() {}
 
-  static JsonObject object(JsonElement element) {
+  public static JsonObject object(JsonElement element) {
     return element.isJsonObject() ? element.getAsJsonObject() : new JsonObject();
   }
 
-  static JsonObject object(JsonObject parent, String key) {
+  public static JsonObject object(JsonObject parent, String key) {
     JsonElement element = parent.get(key);
     return element == null ? new JsonObject() : object(element);
   }
 
-  static JsonArray array(JsonElement element) {
+  public static JsonArray array(JsonElement element) {
     return element.isJsonArray() ? element.getAsJsonArray() : new JsonArray();
   }
 
-  static JsonArray array(JsonObject parent, String key) {
+  public static JsonArray array(JsonObject parent, String key) {
     JsonElement element = parent.get(key);
     return element == null ? new JsonArray() : array(element);
   }
 
-  static String text(JsonObject parent, String key) {
+  public static String text(JsonObject parent, String key) {
     JsonElement element = parent.get(key);
     return element == null ? "" : text(element);
   }
 
-  static String text(JsonElement element) {
+  public static String text(JsonElement element) {
     return element.isJsonPrimitive() ? element.getAsString() : "";
   }
 
-  static long number(JsonObject parent, String key, long otherwise) {
+  public static long number(JsonObject parent, String key, long otherwise) {
     try {
       JsonElement element = parent.get(key);
       return element != null && element.isJsonPrimitive() ? element.getAsLong() : otherwise;
@@ -47,7 +47,7 @@ final class LenientJson {
     }
   }
 
-  static Map<String, String> texts(JsonObject parent, String key) {
+  public static Map<String, String> texts(JsonObject parent, String key) {
     Map<String, String> texts = new LinkedHashMap<>();
     eachMember(object(parent, key), (name, value) -> texts.put(name, text(value)));
     return texts;

@@ -1,0 +1,473 @@
+package io.paceline.consul.model;
+
+import static io.paceline.consul.LenientJson.array;
+import static io.paceline.consul.LenientJson.object;
+import static io.paceline.consul.LenientJson.text;
+import static io.paceline.consul.model.ConsulModel.MANAGEMENT_TOKEN;
+import static java.net.http.HttpRequest.BodyPublishers.ofString;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Extended;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Sends the same requests to {@link ConsulModel} and to the real Consul, and compares what a client
+ * can see: statuses, bodies, headers, the direction in which each index moves, and which blocking
+ * queries return.
+ */
+final class ConsulContractTest {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final String WEB_TOKEN = "00000000-0000-4000-8000-000000000002";
+  private static final String DELETED_TOKEN = "00000000-0000-4000-8000-000000000003";
+  private static final String WEB_RULES =
+      """
+      node_prefix "" { policy = "read" } node "two" { policy = "deny" } node "one" { policy = "write" }
+      service_prefix "web" { policy = "write" } session "one" { policy = "write" }
+      """;
+
+  /** The reads that are compared after each write. */
+  private static final List<String> READS =
+      List.of(
+          "health/service/web?stale&near=_none",
+          "health/service/db?stale&near=_none",
+          "health/node/one?stale",
+          "health/node/_probe?stale",
+          "health/state/any?stale&node-meta=kind:test",
+          "catalog/service/web?stale",
+          "catalog/node/one?consistent",
+          "catalog/nodes?stale&node-meta=kind:test",
+          "catalog/services?stale",
+          "catalog/services?stale&node-meta=_probe:none",
+          "internal/ui/nodes?stale",
+          "session/list?stale",
+          "session/node/one?stale");
+
+  /** The parts of an error's text by which the client tells errors apart. */
+  private static final List<String> PHRASES =
+      List.of(
+          "Permission denied",
+          "ACL not found",
+          "index is stale",
+          "is in critical state",
+          "No cluster leader");
+
+  /**
+   * Values that differ between any two clusters or that the model lacks, and the servers' service.
+   */
+  private static final Set<String> IGNORED_FIELDS =
+      Set.of("CreateIndex", "ModifyIndex", "LockDelay", "consul");
+
+  private static final ModelResponse STILL_HELD = ModelResponse.of(0, "");
+
+  private static final String NODE_ONE = "Node:one,Address:'10.0.0.1',NodeMeta:{kind:test}";
+  private static final String NODE_TWO = "Node:two,Address:'10.0.0.2',NodeMeta:{kind:test}";
+  private static final String ON_ONE = "Node:one,SkipNodeUpdate:true";
+
+  private final List<ConsulProcess> processes = new ArrayList<>();
+  private ConsulModel model = new ConsulModel(ConsulModel.newClock(), 1, 1);
+  private final Side modelled = new Side(this::sendToModel);
+  private final Side real = new Side(this::sendToConsul);
+  private final SoftAssertions softly = new SoftAssertions();
+
+  /** The position of the server that gets all requests, in both clusters. */
+  private int asked;
+
+  /** The model or the real Consul, with the last index of each read. */
+  private static final class Side {
+    private final Function<ModelRequest, CompletableFuture<ModelResponse>> server;
+    private final Map<String, Long> indexes = new HashMap<>();
+
+    Side(Function<ModelRequest, CompletableFuture<ModelResponse>> server) {
+      this.server = server;
+    }
+
+    ModelResponse send(ModelRequest request) {
+      return server.apply(request).join();
+    }
+
+    /** Starts a blocking query at the index of the last read. */
+    CompletableFuture<ModelResponse> hold(String read) {
+      return server.apply(get(read + "&wait=60s&index=" + indexes.get(read)));
+    }
+
+    /** Reads, and says how the index has moved since the last time. */
+    String observe(String read) {
+      ModelResponse response = send(get(read));
+      Long before = indexes.put(read, response.index());
+      return describe(response)
+          + " moved "
+          + (before == null ? 0 : Long.signum(response.index() - before));
+    }
+
+    /** Returns a field of the first row of a read. */
+    String first(String read, String field) {
+      JsonElement body = send(get(read)).json();
+      return text(
+          body.isJsonArray() ? object(array(body).get(0)) : object(object(body), "Node"), field);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    processes.forEach(ConsulProcess::close);
+    softly.assertAll();
+  }
+
+  @Test
+  @Interop
+  void the_model_behaves_as_one_server_does() throws Exception {
+    startWithAcls();
+    compareReads("the start");
+    registrations();
+    accessControl();
+    transactions();
+    sessions();
+    removals();
+    waits();
+    restore();
+  }
+
+  private void registrations() {
+    register(NODE_ONE);
+    register(NODE_ONE + ",Service:{ID:web1,Service:web,Port:80,Tags:[v1],Meta:{k:v}}");
+    register(NODE_ONE + ",Service:{ID:web1,Service:web,Port:80,Tags:[v1],Meta:{k:v}}");
+    register(NODE_TWO + ",Service:{Service:db,Port:5432,Weights:{Passing:3,Warning:2}}");
+    register(NODE_TWO + ",Service:{Service:web,Address:'10.0.0.9'},Check:{Name:c,ServiceID:web}");
+    register(ON_ONE + ",Checks:[{CheckID:alive,Name:alive,Status:passing}]");
+    register(ON_ONE + ",Checks:[{CheckID:http,ServiceID:web1,Status:warning,Output:slow}]");
+    register(ON_ONE + ",Checks:[{CheckID:http,ServiceID:web1,Status:warning,Output:slow}]");
+    register(ON_ONE + ",Checks:[{CheckID:orphan,ServiceID:missing}]");
+    register(ON_ONE + ",Checks:[{CheckID:s,Type:session,Definition:{SessionName:s}}]");
+    register(ON_ONE + ",Address:'10.0.0.7'");
+    register("Node:one,Address:'10.0.0.3',NodeMeta:{kind:test}");
+    register("Node:c");
+    register(ON_ONE + ",Service:{ID:moved,Service:web}");
+    register(ON_ONE + ",Service:{ID:moved,Service:db}");
+    register("Node:c,Address:'10.0.0.4',ID:'" + WEB_TOKEN + "',Service:{Service:db}");
+    register("Node:d,Address:'10.0.0.4',ID:'" + WEB_TOKEN + "'");
+  }
+
+  private void accessControl() {
+    for (String token : List.of(WEB_TOKEN, "", "anonymous", DELETED_TOKEN)) {
+      READS.forEach(read -> compare(get(read).withToken(token)));
+      write(put("catalog/register", "{" + ON_ONE + ",Service:{Service:web2}}").withToken(token));
+    }
+    Stream<ModelRequest> limited =
+        Stream.of(
+            put("catalog/register", "{" + ON_ONE + ",Service:{Service:db}}"),
+            put("catalog/register", "{" + ON_ONE + ",Service:{ID:moved,Service:web}}"),
+            put("catalog/register", "{Node:two,SkipNodeUpdate:true,Service:{Service:web3}}"),
+            put("catalog/register", "{Node:two,Address:'10.0.0.8'}"),
+            put("catalog/register", "{Node:two,SkipNodeUpdate:true,Check:{Name:alive}}"),
+            put("catalog/deregister", "{Node:two,ServiceID:db}"),
+            put("catalog/deregister", "{Node:two,ServiceID:missing}"),
+            put("catalog/deregister", "{Node:two,ServiceID:web3}"),
+            put("catalog/deregister", "{Node:two}"),
+            put("catalog/deregister", "{Node:one,ServiceID:moved}"),
+            put("txn", "[{Check:{Verb:set,Check:{Node:two,CheckID:alive}}}]"),
+            put("session/create", "{Node:two,NodeChecks:[]}"));
+    for (ModelRequest request : limited.toList()) {
+      write(request.withToken(WEB_TOKEN));
+    }
+    String questions =
+        "[{Resource:service,Segment:web7,Access:write},{Resource:node,Segment:two,Access:read}]";
+    compare(new ModelRequest("POST", "/v1/internal/acl/authorize", WEB_TOKEN, strict(questions)));
+  }
+
+  private void transactions() {
+    String service = "{Service:{Verb:set,Node:one,Service:{ID:web4,Service:web,Port:4}}}";
+    String check = "{Check:{Verb:%s,Check:{Node:one,CheckID:alive,Status:%s,ModifyIndex:%s}}}";
+    write(put("txn", "[" + service + "," + check.formatted("cas", "warning", 1) + "]"));
+    write(put("txn", "[" + service + "," + check.formatted("set", "warning", 0) + "]"));
+    write(put("txn", "[" + check.formatted("cas", "passing", 0) + "]"));
+    write(
+        side ->
+            put(
+                "txn",
+                "["
+                    + check.formatted(
+                        "cas", "passing", side.first("health/node/one", "ModifyIndex"))
+                    + "]"));
+    write(put("txn", "[{Service:{Verb:set,Node:missing,Service:{Service:web}}}]"));
+    write(put("txn", "[" + (service + ",").repeat(128) + service + "]"));
+    String delete = "[{Node:{Verb:delete-cas,Node:{Node:d,ModifyIndex:%s}}}]";
+    write(put("txn", delete.formatted(1)));
+    write(side -> put("txn", delete.formatted(side.first("catalog/node/d", "ModifyIndex"))));
+  }
+
+  private void sessions() {
+    write(put("session/create", "{Node:one}"));
+    write(put("session/create", "{Node:missing,NodeChecks:[]}"));
+    write(put("session/create", "{Node:one,Name:s,NodeChecks:[s]}"));
+    write(put("session/create", "{Node:one,Name:s,TTL:'600s',Behavior:delete,NodeChecks:[alive]}"));
+    write(side -> put("session/renew/" + side.first("session/list", "ID"), "{}"));
+    write(put("session/renew/" + DELETED_TOKEN, "{}"));
+    READS.forEach(read -> compare(get(read).withToken("anonymous")));
+    register(ON_ONE + ",Checks:[{CheckID:alive,Status:critical}]");
+    write(put("session/create", "{Node:one,NodeChecks:[alive]}"));
+    write(put("session/create", "{Node:one,NodeChecks:[],Checks:[]}"));
+    write(side -> put("session/destroy/" + side.first("session/list", "ID"), "{}"));
+
+    compare(put("session/create", "{Node:one,TTL:'1s',NodeChecks:[]}"));
+    model.time().runFor(Duration.ofSeconds(2));
+    await().until(() -> array(real.send(get("session/list")).json()).isEmpty());
+    compareReads("the end of a session");
+    write(put("session/create", "{Node:one,NodeChecks:[]}"));
+  }
+
+  private void removals() {
+    for (String what :
+        List.of(
+            "one,CheckID:http",
+            "one,CheckID:alive",
+            "one,ServiceID:web1",
+            "two,ServiceID:db",
+            "x",
+            "one")) {
+      write(put("catalog/deregister", "{Node:" + what + "}"));
+    }
+  }
+
+  private void waits() {
+    compare(get("health/service/web?stale&consistent"));
+    CompletableFuture<ModelResponse> held =
+        sendToModel(get("health/service/web?stale&near=_none&wait=100ms&index=1000000"));
+    assertThat(held).isNotDone();
+    model.time().runFor(Duration.ofMillis(107));
+    assertThat(describe(held.join()))
+        .isEqualTo(
+            describe(
+                real.send(get("health/service/web?stale&near=_none&wait=100ms&index=1000000"))));
+  }
+
+  private void restore() throws Exception {
+    ConsulModel.Backup backup = model.backup();
+    real.send(put("agent/token/default", "{Token:'" + MANAGEMENT_TOKEN + "'}"));
+    byte[] snapshot = processes.get(0).snapshot();
+    register(NODE_ONE + ",Service:{Service:web}");
+    model.restore(backup);
+    processes.get(0).restore(snapshot);
+    String read = READS.get(0);
+    assertThat(modelled.observe(read)).isEqualTo(real.observe(read)).endsWith("moved -1");
+  }
+
+  @Test
+  @Extended
+  void the_model_behaves_as_a_cluster_does_that_loses_its_quorum() throws Exception {
+    processes.addAll(ConsulProcess.startCluster(3));
+    model = new ConsulModel(ConsulModel.newClock(), 3, 1);
+    while (processes.get(asked).isLeader()
+        || model.leader().orElseThrow().equals(model.servers().get(asked))) {
+      asked++;
+    }
+    compare(put("catalog/register", "{" + NODE_ONE + ",Service:{Service:web}}"));
+    await().until(() -> real.send(get(READS.get(0))).body().contains("10.0.0.1"));
+    for (int other : List.of((asked + 1) % 3, (asked + 2) % 3)) {
+      processes.get(other).kill();
+      model.servers().get(other).kill();
+    }
+    model.time().runFor(Duration.ofSeconds(10));
+    await().until(() -> real.send(get("status/leader")).body().strip().equals("\"\""));
+
+    compare(get("status/leader"));
+    compare(get(READS.get(0)));
+    List<ModelRequest> forLeader =
+        List.of(
+            get("health/service/web?consistent"),
+            get("health/service/web?near=_none&max_stale=1ms"),
+            put("catalog/deregister", "{Node:one}"));
+    List<CompletableFuture<ModelResponse>> ofModel =
+        forLeader.stream().map(this::sendToModel).toList();
+    List<CompletableFuture<ModelResponse>> ofConsul =
+        forLeader.stream().map(this::sendToConsul).toList();
+    model.time().runFor(Duration.ofSeconds(7));
+    assertThat(ofModel.stream().map(response -> describe(response.join())))
+        .containsExactlyElementsOf(
+            ofConsul.stream().map(response -> describe(response.join())).toList())
+        .containsOnly("500 [No cluster leader]");
+  }
+
+  // Comparisons.
+
+  private void register(String fields) {
+    write(put("catalog/register", "{" + fields + "}"));
+  }
+
+  private void write(ModelRequest request) {
+    write(side -> request);
+  }
+
+  /** Each blocking query that the write ends in the model must end in Consul too. */
+  private void write(Function<Side, ModelRequest> request) {
+    Map<String, CompletableFuture<ModelResponse>> held = new TreeMap<>();
+    READS.forEach(read -> held.put(read, modelled.hold(read)));
+    ModelRequest sent = request.apply(modelled);
+    ModelResponse ofModel = modelled.send(sent);
+    held.values().removeIf(query -> !query.isDone());
+    Map<String, CompletableFuture<ModelResponse>> woken = new TreeMap<>();
+    held.keySet().forEach(read -> woken.put(read, real.hold(read)));
+    ModelResponse ofConsul = real.send(request.apply(real));
+
+    String what = sent + " " + sent.body();
+    softly
+        .assertThat(describeWrite(ofModel))
+        .as("%s: %s", what, ofConsul.body())
+        .isEqualTo(describeWrite(ofConsul));
+    compareReads(what);
+    for (Map.Entry<String, CompletableFuture<ModelResponse>> query : woken.entrySet()) {
+      softly
+          .assertThat(describe(requireNonNull(held.get(query.getKey())).join()))
+          .as("the blocking query %s after %s", query.getKey(), what)
+          .isEqualTo(describe(query.getValue().completeOnTimeout(STILL_HELD, 15, SECONDS).join()));
+    }
+  }
+
+  private void compareReads(String after) {
+    for (String read : READS) {
+      softly
+          .assertThat(modelled.observe(read))
+          .as("%s after %s", read, after)
+          .isEqualTo(real.observe(read));
+    }
+  }
+
+  private void compare(ModelRequest request) {
+    softly
+        .assertThat(describe(modelled.send(request)))
+        .as("%s with the token '%s'", request, request.token())
+        .isEqualTo(describe(real.send(request)));
+  }
+
+  /** The results of a transaction are not modelled, because the client ignores them. */
+  private static String describeWrite(ModelResponse response) {
+    return response.status() == 200 ? "200" : describe(response);
+  }
+
+  private static String describe(ModelResponse response) {
+    if (response.status() != 200) {
+      return response.status() + " " + PHRASES.stream().filter(response.body()::contains).toList();
+    }
+    List<String> headers =
+        Stream.of("KnownLeader", "Results-Filtered-By-ACLs", "Default-Acl-Policy")
+            .map(name -> name + "=" + response.headers().get("X-Consul-" + name))
+            .toList();
+    return headers + " " + essence(response.json());
+  }
+
+  /** Drops empty values, indexes, random IDs and the servers' own nodes, and sorts the rest. */
+  private static JsonElement essence(JsonElement json) {
+    if (json instanceof JsonArray array) {
+      JsonArray kept = new JsonArray();
+      array.asList().stream()
+          .filter(row -> !text(object(row), "Node").matches("srv\\d|server-.*"))
+          .map(ConsulContractTest::essence)
+          .sorted(Comparator.comparing(JsonElement::toString))
+          .forEach(kept::add);
+      return kept;
+    }
+    if (json instanceof JsonObject object) {
+      JsonObject kept = new JsonObject();
+      new TreeMap<>(object.asMap())
+          .forEach(
+              (name, value) -> {
+                JsonElement essence = essence(value);
+                if (!IGNORED_FIELDS.contains(name) && !(isEmpty(essence) && isField(name))) {
+                  kept.add(name, essence);
+                }
+              });
+      return kept;
+    }
+    return text(json).matches("[0-9a-f-]{36}") ? new JsonPrimitive("an ID") : json;
+  }
+
+  /** Other keys are names, such as those in the list of services. */
+  private static boolean isField(String key) {
+    return Character.isUpperCase(key.charAt(0));
+  }
+
+  private static boolean isEmpty(JsonElement json) {
+    return json instanceof JsonNull
+        || List.of("{}", "[]", "\"\"", "0", "false", "\"0s\"").contains(json.toString());
+  }
+
+  // The two servers.
+
+  private void startWithAcls() throws IOException {
+    String tokens =
+        "initial_management=\"%1$s\" agent=\"%1$s\" default=\"%1$s\"".formatted(MANAGEMENT_TOKEN);
+    processes.add(
+        ConsulProcess.startDev(
+            "-hcl=acl{enabled=true default_policy=\"deny\" tokens{" + tokens + "}}"));
+    model.setToken(WEB_TOKEN, WEB_RULES);
+    for (ModelRequest setup :
+        List.of(
+            put("acl/policy", "{Name:web,Rules:" + new JsonPrimitive(WEB_RULES) + "}"),
+            put("acl/token", "{SecretID:'" + WEB_TOKEN + "',Policies:[{Name:web}]}"),
+            put("agent/token/default", "{Token:''}"))) {
+      assertThat(real.send(setup).status()).as("%s", setup).isEqualTo(200);
+    }
+  }
+
+  private static ModelRequest get(String read) {
+    return ModelRequest.get("/v1/" + read).withToken(MANAGEMENT_TOKEN);
+  }
+
+  private static ModelRequest put(String path, String lenientJson) {
+    return ModelRequest.put("/v1/" + path, strict(lenientJson)).withToken(MANAGEMENT_TOKEN);
+  }
+
+  private static String strict(String lenientJson) {
+    return JsonParser.parseString(lenientJson).toString();
+  }
+
+  private CompletableFuture<ModelResponse> sendToModel(ModelRequest request) {
+    CompletableFuture<ModelResponse> response = new CompletableFuture<>();
+    model.servers().get(asked).receive(request, end -> end.ifPresent(response::complete));
+    return response;
+  }
+
+  private CompletableFuture<ModelResponse> sendToConsul(ModelRequest request) {
+    HttpRequest.Builder http =
+        HttpRequest.newBuilder(
+                URI.create("http://" + processes.get(asked).http() + request.target()))
+            .method(request.method(), ofString(request.body()))
+            .header("X-Consul-Token", request.token());
+    return HTTP.sendAsync(http.build(), BodyHandlers.ofString())
+        .thenApply(
+            response -> {
+              Map<String, String> headers = new HashMap<>();
+              response.headers().map().forEach((name, values) -> headers.put(name, values.get(0)));
+              return new ModelResponse(response.statusCode(), headers, response.body());
+            });
+  }
+}

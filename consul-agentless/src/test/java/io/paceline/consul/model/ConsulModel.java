@@ -1,0 +1,412 @@
+package io.paceline.consul.model;
+
+import static io.paceline.consul.LenientJson.array;
+import static io.paceline.consul.LenientJson.object;
+import static io.paceline.consul.LenientJson.text;
+import static io.paceline.consul.LenientJson.texts;
+import static java.util.Objects.requireNonNull;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.paceline.consul.model.StateStore.Node;
+import io.paceline.testing.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consul's servers of one datacenter, in memory and in virtual time. Not thread-safe.
+ *
+ * <p>The model has the parts of Consul that decide whether a client's answer is true: the indexes
+ * and blocking queries of the catalog, sessions, transactions, ACLs, and replication. Raft itself
+ * is reduced to its effects. A majority of connected servers elects a leader after a delay. The
+ * leader commits each write at once, and the followers apply it after their lag. {@link
+ * ModelServer} has the faults of a single server, and this class those of the whole cluster.
+ *
+ * <p>It behaves as Consul 1.14 does, and {@code ConsulContractTest} runs the same requests against
+ * both. A request for something that the model lacks throws an {@link AssertionError}.
+ */
+public final class ConsulModel {
+  /** The token that may do everything. */
+  public static final String MANAGEMENT_TOKEN = "00000000-0000-4000-8000-000000000001";
+
+  /** How long the servers are without a leader after they have lost one. */
+  public static final Duration ELECTION_TIME = Duration.ofSeconds(6);
+
+  private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h)");
+
+  /** A snapshot of the servers' state, as {@code consul snapshot save} makes it. */
+  public static final class Backup {
+    private final StateStore state;
+
+    private Backup(StateStore state) {
+      this.state = state;
+    }
+  }
+
+  private final VirtualTime time;
+  private final RandomGenerator random;
+  private final List<ModelServer> servers = new ArrayList<>();
+  private final Map<String, AclPolicy> tokens = new HashMap<>();
+
+  /** When each session expires. Only the leader knows that, so an election resets it. */
+  private final Map<String, Long> sessionDeadlines = new HashMap<>();
+
+  private StateStore committed = new StateStore();
+  private @Nullable ModelServer leader;
+  private String lastLeaderAddress = "";
+  private boolean electing;
+  private boolean hasAcls;
+  private boolean hasSessionChecks;
+  private int raftEntries;
+
+  /** Starts servers at the addresses 10.0.1.1, 10.0.1.2 and so on. They have a leader at once. */
+  public ConsulModel(VirtualTime time, int serverCount, long seed) {
+    this.time = time;
+    this.random = new SplittableRandom(seed);
+    for (int i = 1; i <= serverCount; i++) {
+      servers.add(new ModelServer(this, "10.0.1." + i));
+    }
+    elect();
+  }
+
+  /** Returns a clock for a test whose engines set their timers through it. */
+  public static VirtualTime newClock() {
+    return new VirtualTime(0, () -> Long.MAX_VALUE, () -> {});
+  }
+
+  public VirtualTime time() {
+    return time;
+  }
+
+  public List<ModelServer> servers() {
+    return List.copyOf(servers);
+  }
+
+  public Optional<ModelServer> leader() {
+    return Optional.ofNullable(leader);
+  }
+
+  /** Lets a check follow a session, as Consul does from 1.20 on. The contract does not cover it. */
+  public void enableSessionChecks() {
+    hasSessionChecks = true;
+  }
+
+  // ACLs.
+
+  /**
+   * Creates a token or replaces its rules. The first token enables ACLs that deny by default. The
+   * secret {@code anonymous} stands for requests without a token.
+   */
+  public void setToken(String secret, String rules) {
+    hasAcls = true;
+    tokens.put(secret, AclPolicy.parse(rules));
+  }
+
+  public void deleteToken(String secret) {
+    tokens.remove(secret);
+  }
+
+  AclPolicy policyOf(String secret) {
+    if (!hasAcls || secret.equals(MANAGEMENT_TOKEN)) {
+      return AclPolicy.ALL;
+    }
+    if (secret.isEmpty() || secret.equals("anonymous")) {
+      return tokens.getOrDefault("anonymous", AclPolicy.parse(""));
+    }
+    return Optional.ofNullable(tokens.get(secret))
+        .orElseThrow(() -> new Refusal(403, "ACL not found"));
+  }
+
+  ModelResponse withPolicyHeader(ModelResponse response) {
+    return response.with("X-Consul-Default-Acl-Policy", hasAcls ? "deny" : "allow");
+  }
+
+  /** Answers {@code /v1/internal/acl/authorize}. */
+  ModelResponse authorize(ModelRequest request) {
+    if (!hasAcls) {
+      throw new Refusal(401, "ACL support disabled");
+    }
+    AclPolicy policy = policyOf(request.token());
+    JsonArray questions = array(JsonParser.parseString(request.body()));
+    for (JsonElement element : questions) {
+      JsonObject asked = object(element);
+      asked.addProperty(
+          "Allow",
+          policy.allows(text(asked, "Resource"), text(asked, "Segment"), text(asked, "Access")));
+    }
+    return ModelResponse.of(200, questions.toString());
+  }
+
+  // Faults of the whole cluster.
+
+  public Backup backup() {
+    return new Backup(committed);
+  }
+
+  /** Restores a backup into the running cluster. The indexes of the catalog go back with it. */
+  public void restore(Backup backup) {
+    publish(committed.restore(backup.state));
+    restartSessionTimers();
+  }
+
+  /** Replaces all servers with empty ones, which then elect a leader. Only the tokens survive. */
+  public void loseEverything() {
+    servers.forEach(ModelServer::kill);
+    servers.forEach(ModelServer::eraseDisk);
+    committed = new StateStore();
+    servers.forEach(ModelServer::start);
+  }
+
+  // Elections.
+
+  void onConnectivityChange() {
+    if (leader != null && !(leader.canVote() && hasQuorum())) {
+      leader = null;
+      sessionDeadlines.clear();
+    }
+    if (leader == null && hasQuorum() && !electing) {
+      electing = true;
+      time.after(ELECTION_TIME, this::elect);
+    }
+    announceLeader();
+  }
+
+  private boolean hasQuorum() {
+    return voters().size() > servers.size() / 2;
+  }
+
+  private List<ModelServer> voters() {
+    return servers.stream().filter(ModelServer::canVote).toList();
+  }
+
+  private void elect() {
+    electing = false;
+    if (hasQuorum()) {
+      leader = voters().get(random.nextInt(voters().size()));
+      lastLeaderAddress = leader.address();
+      committed = committed.next();
+      servers.forEach(server -> registerServer(committed, server.address()));
+      restartSessionTimers();
+      announceLeader();
+    }
+  }
+
+  private static void registerServer(StateStore state, String address) {
+    String json =
+        "{Node:'server-%s',Address:'%s',Service:{Service:consul,Port:8300},"
+            + "Check:{CheckID:serfHealth,Status:passing}}";
+    new Writes(state, AclPolicy.ALL)
+        .register(
+            object(JsonParser.parseString(json.formatted(address.replace('.', '-'), address))));
+  }
+
+  private void announceLeader() {
+    servers.forEach(server -> server.onLeadership(leader));
+    servers.forEach(server -> server.forEachOpen(ModelServer.Exchange::onLeadership));
+  }
+
+  String leaderAddress() {
+    return '"' + lastLeaderAddress + ":8300\"";
+  }
+
+  // Writes.
+
+  /** Executes a write at the leader. */
+  ModelResponse write(ModelRequest request) {
+    try {
+      return ModelResponse.of(200, execute(request, policyOf(request.token())));
+    } catch (Refusal refusal) {
+      return refusal.response();
+    }
+  }
+
+  private String execute(ModelRequest request, AclPolicy policy) {
+    JsonElement body = JsonParser.parseString(request.body());
+    switch (request.endpoint()) {
+      case "catalog/register" -> {
+        if (!hasSessionChecks) { // Consul 1.14 ignores the field, and keeps the check's type
+          array(object(body), "Checks")
+              .forEach(check -> object(object(check), "Definition").remove("SessionName"));
+        }
+        commit(policy, writes -> writes.register(object(body)));
+      }
+      case "catalog/deregister" -> commit(policy, writes -> writes.deregister(object(body)));
+      case "session/destroy" -> commit(policy, writes -> writes.destroySession(request.argument()));
+      case "txn" -> {
+        commit(policy, writes -> writes.transact(array(body)));
+        return "{\"Results\":[],\"Errors\":null}";
+      }
+      case "session/create" -> {
+        String id = new UUID(random.nextLong(), random.nextLong()).toString();
+        commit(policy, writes -> writes.createSession(id, object(body)));
+        startSessionTimer(requireNonNull(committed.session(id)));
+        return "{\"ID\":\"" + id + "\"}";
+      }
+      case "session/renew" -> {
+        return "[" + renew(request.argument(), policy) + "]";
+      }
+      default -> throw new AssertionError("the model has no endpoint for " + request);
+    }
+    return "true";
+  }
+
+  private void commit(AclPolicy policy, Consumer<Writes> write) {
+    StateStore next = committed.next();
+    write.accept(new Writes(next, policy));
+    raftEntries++;
+    publish(next);
+  }
+
+  private void publish(StateStore entry) {
+    committed = entry;
+    servers.forEach(server -> server.replicate(entry));
+  }
+
+  StateStore committed() {
+    return committed;
+  }
+
+  void onApplied(ModelServer holder) {
+    servers.forEach(server -> server.forEachOpen(exchange -> exchange.onApplied(holder)));
+  }
+
+  // Sessions.
+
+  private JsonObject renew(String id, AclPolicy policy) {
+    JsonObject session = committed.session(id);
+    if (session == null) {
+      throw new Refusal(404, "Session id '" + id + "' not found");
+    }
+    policy.requireWrite("session", text(session, "Node"));
+    startSessionTimer(session);
+    return session;
+  }
+
+  private void restartSessionTimers() {
+    committed.sessions().forEach(this::startSessionTimer);
+  }
+
+  /** Consul ends a session after twice its TTL. */
+  private void startSessionTimer(JsonObject session) {
+    if (leader == null || text(session, "TTL").isEmpty()) {
+      return;
+    }
+    String id = text(session, "ID");
+    Duration lifetime = duration(text(session, "TTL")).multipliedBy(2);
+    sessionDeadlines.put(id, now() + lifetime.toNanos());
+    time.after(
+        lifetime,
+        () -> {
+          if (sessionDeadlines.remove(id, now()) && committed.session(id) != null) {
+            commit(AclPolicy.ALL, writes -> writes.destroySession(id));
+          }
+        });
+  }
+
+  // Time.
+
+  long now() {
+    return time.now();
+  }
+
+  /** Consul adds up to a sixteenth to the wait of a blocking query. */
+  Duration withJitter(Duration wait) {
+    return wait.plusNanos(random.nextLong(wait.toNanos() / 16 + 1));
+  }
+
+  static Duration duration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    if (!parts.matches()) {
+      throw new Refusal(400, "Invalid duration " + text);
+    }
+    long amount = Long.parseLong(parts.group(1));
+    return switch (parts.group(2)) {
+      case "ms" -> Duration.ofMillis(amount);
+      case "s" -> Duration.ofSeconds(amount);
+      case "m" -> Duration.ofMinutes(amount);
+      default -> Duration.ofHours(amount);
+    };
+  }
+
+  // What a test does and sees as an operator, whatever the state of the servers.
+
+  /**
+   * Writes with the management token, and fails if Consul refuses.
+   *
+   * @param path after {@code /v1/}, such as {@code catalog/register}
+   * @param json may be lenient, with single quotes or none
+   */
+  public void put(String path, String json) {
+    ModelResponse response =
+        write(ModelRequest.put("/v1/" + path, json).withToken(MANAGEMENT_TOKEN));
+    if (response.status() != 200) {
+      throw new AssertionError("Consul refuses " + path + ": " + response.body());
+    }
+  }
+
+  /** Reads the committed state with the management token. The path follows {@code /v1/}. */
+  public JsonElement get(String path) {
+    return new Reads(committed, ModelRequest.get("/v1/" + path), AclPolicy.ALL).response().json();
+  }
+
+  /** Returns how many writes have succeeded, including the ends of sessions. */
+  public int raftEntries() {
+    return raftEntries;
+  }
+
+  public int sessions() {
+    return committed.sessions().size();
+  }
+
+  public boolean hasNode(String node) {
+    return committed.node(node) != null;
+  }
+
+  public String address(String node) {
+    return text(existing(node).row(), "Address");
+  }
+
+  /** Returns the meta of a node, which is empty if the node does not exist. */
+  public Map<String, String> meta(String node) {
+    return hasNode(node) ? texts(existing(node).row(), "Meta") : Map.of();
+  }
+
+  /** Returns the sorted IDs of the services on a node. */
+  public List<String> services(String node) {
+    return hasNode(node) ? existing(node).services().values(row -> text(row, "ID")) : List.of();
+  }
+
+  /** Returns the tags of an instance as JSON. */
+  public String tags(String node, String id) {
+    return array(requireNonNull(existing(node).service(id)), "Tags").toString();
+  }
+
+  /** Returns the status of a check, or "none" if the check does not exist. */
+  public String status(String node, String check) {
+    return hasNode(node) && existing(node).check(check) != null
+        ? field(node, check, "Status")
+        : "none";
+  }
+
+  /** Returns a field of a check, such as {@code Output}. */
+  public String field(String node, String check, String name) {
+    return text(requireNonNull(existing(node).check(check)), name);
+  }
+
+  private Node existing(String node) {
+    return requireNonNull(committed.node(node), node);
+  }
+}

@@ -1,0 +1,41 @@
+package io.paceline.consul.model;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * An HTTP response of a server.
+ *
+ * @param headers by name in any letter case
+ */
+public record ModelResponse(int status, Map<String, String> headers, String body) {
+  public ModelResponse {
+    Map<String, String> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    anyCase.putAll(headers);
+    headers = anyCase;
+  }
+
+  /** Returns a response without headers. */
+  public static ModelResponse of(int status, String body) {
+    return new ModelResponse(status, Map.of(), body);
+  }
+
+  /** Returns a copy with the given header. */
+  public ModelResponse with(String header, Object value) {
+    Map<String, String> more = new TreeMap<>(headers);
+    more.put(header, value.toString());
+    return new ModelResponse(status, more, body);
+  }
+
+  /** Returns the value of {@code X-Consul-Index}, or 0 if the header is missing. */
+  public long index() {
+    return Long.parseLong(headers.getOrDefault("X-Consul-Index", "0"));
+  }
+
+  /** Parses the body. */
+  public JsonElement json() {
+    return JsonParser.parseString(body);
+  }
+}

@@ -1,0 +1,264 @@
+package io.paceline.consul.model;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.consul.client.ConsulDriver;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs the engines of one process in the virtual time of a {@link ConsulModel}, and connects them
+ * to its servers. Nothing happens until the test lets that time pass. Not thread-safe.
+ */
+public final class VirtualDriver implements ConsulDriver {
+  /** The state of the network between this process and all servers. */
+  public enum Link {
+    UP,
+    /** Connections are refused, and open ones are reset. */
+    REFUSED,
+    /** Packets are dropped, so requests time out. */
+    SILENT
+  }
+
+  /** Lets the clock wrap around after five minutes, as {@code System.nanoTime} may. */
+  private static final long CLOCK_OFFSET = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
+
+  /** The requests that were sent, such as {@code PUT /v1/txn}. A test may clear the list. */
+  public final List<String> requests = new ArrayList<>();
+
+  /** Returns a response for a request that the servers then never see. */
+  public Function<ConsulRequest, Optional<ConsulResponse>> refusal = request -> Optional.empty();
+
+  /** Changes each response on its way back. */
+  public UnaryOperator<ConsulResponse> answer = response -> response;
+
+  /** The time that a request needs to reach a server, and a response to return. */
+  public Duration latency = Duration.ofMillis(1);
+
+  private final ConsulModel consul;
+  private final ConsulConfig config;
+  private final RandomGenerator random;
+  private final ServerGroup servers;
+  private final Set<Call> calls = new LinkedHashSet<>();
+  private final Queue<Runnable> afterPause = new ArrayDeque<>();
+
+  private Link link = Link.UP;
+  private boolean paused;
+  private boolean closed;
+  private int timers;
+
+  /** Creates the driver of a process that knows all servers and has no token. */
+  public VirtualDriver(ConsulModel consul, long seed) {
+    this(consul, configFor(consul).build(), seed);
+  }
+
+  public VirtualDriver(ConsulModel consul, ConsulConfig config, long seed) {
+    this.consul = consul;
+    this.config = config;
+    this.random = new SplittableRandom(seed);
+    this.servers = new ServerGroup(config, this);
+  }
+
+  /** Returns a configuration with the addresses of all servers. */
+  public static ConsulConfig.Builder configFor(ConsulModel consul) {
+    return ConsulConfig.of(
+        consul.servers().stream().map(ModelServer::address).toArray(String[]::new))
+        .toBuilder();
+  }
+
+  /** Returns a response without headers, for {@link #refusal}. */
+  public static ConsulResponse error(int status, String text) {
+    return new ConsulResponse(status, text, ConsulResponse.Headers.NONE);
+  }
+
+  /** Returns the client that the engines of this process share. */
+  public ServerGroup servers() {
+    return servers;
+  }
+
+  public void setLink(Link value) {
+    link = value;
+    if (value == Link.REFUSED) {
+      List.copyOf(calls).forEach(call -> call.fail("connection reset"));
+    }
+  }
+
+  /** Stops the process, as a long garbage collection does, or lets it continue. */
+  public void setPaused(boolean value) {
+    paused = value;
+    while (!paused && !afterPause.isEmpty()) {
+      afterPause.remove().run();
+    }
+  }
+
+  /** Returns how many requests wait for their response. */
+  public int openRequests() {
+    return calls.size();
+  }
+
+  /** Returns how many timers have neither run nor been cancelled. */
+  public int openTimers() {
+    return timers;
+  }
+
+  @Override
+  public long nanoTime() {
+    return consul.time().now() + CLOCK_OFFSET;
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (!closed) {
+      consul.time().after(Duration.ZERO, () -> unlessPaused(task));
+    }
+  }
+
+  @Override
+  public Subscription schedule(long delayNanos, Runnable task) {
+    AtomicBoolean open = new AtomicBoolean(true);
+    Subscription timer = () -> timers -= open.getAndSet(false) ? 1 : 0;
+    timers++;
+    Runnable fire =
+        () -> {
+          if (open.get() && !closed) {
+            timer.close();
+            task.run();
+          }
+        };
+    consul.time().after(Duration.ofNanos(Math.max(0, delayNanos)), () -> unlessPaused(fire));
+    return timer;
+  }
+
+  private void unlessPaused(Runnable task) {
+    if (paused) {
+      afterPause.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  @Override
+  public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
+    Call call = new Call(server, request);
+    if (!closed) {
+      requests.add(request.method() + " " + request.target());
+      call.start();
+    }
+    return call.result;
+  }
+
+  /** Only IP addresses can be resolved. */
+  @Override
+  public Pending<List<String>> resolve(String host) {
+    Pending<List<String>> addresses = new Pending<>();
+    execute(() -> addresses.complete(host.matches("[0-9.]+") ? List.of(host) : List.of()));
+    return addresses;
+  }
+
+  /** Also stands for a crash: no timer runs and no response arrives afterwards. */
+  @Override
+  public void close() {
+    closed = true;
+    List.copyOf(calls).forEach(Call::disconnect);
+  }
+
+  /** One request with its connection. */
+  private final class Call {
+    private final ConsulAddress address;
+    private final ConsulRequest request;
+    private final Pending<ConsulResponse> result = new Pending<>();
+    private Runnable closeAtServer = () -> {};
+
+    Call(ConsulAddress address, ConsulRequest request) {
+      this.address = address;
+      this.request = request;
+    }
+
+    void start() {
+      calls.add(this);
+      result.onCancel(this::disconnect);
+      consul.time().after(request.deadline(), () -> fail("timed out"));
+      Optional<ConsulResponse> scripted = refusal.apply(request);
+      overTheLink(() -> scripted.ifPresentOrElse(this::complete, this::arrive));
+    }
+
+    /** A request that is on its way arrives even if its sender has given up meanwhile. */
+    private void arrive() {
+      Optional<ModelServer> server =
+          consul.servers().stream().filter(one -> one.address().equals(address.host())).findFirst();
+      if (server.isEmpty()) {
+        fail("no route to host");
+        return;
+      }
+      ConsulToken token = request.token().isPresent() ? request.token() : config.token();
+      ModelRequest sent =
+          new ModelRequest(
+              request.method().name(), request.target(), token.secret(), request.body());
+      closeAtServer = server.get().receive(sent, response -> overTheLink(() -> onEnd(response)));
+      if (!calls.contains(this)) {
+        closeAtServer.run();
+      }
+    }
+
+    private void overTheLink(Runnable arrival) {
+      if (link == Link.UP) {
+        consul.time().after(latency, arrival);
+      } else if (link == Link.REFUSED) {
+        consul.time().after(latency, () -> fail("connection refused"));
+      }
+    }
+
+    private void onEnd(Optional<ModelResponse> response) {
+      response
+          .map(
+              got ->
+                  new ConsulResponse(
+                      got.status(), got.body(), ConsulResponse.Headers.parse(got.headers()::get)))
+          .ifPresentOrElse(this::complete, () -> fail("connection refused or reset"));
+    }
+
+    private void complete(ConsulResponse response) {
+      end(() -> result.complete(answer.apply(response)));
+    }
+
+    private void fail(String reason) {
+      end(() -> result.fail(new ConsulException(Kind.UNREACHABLE, address + ": " + reason)));
+    }
+
+    private void end(Runnable delivery) {
+      if (calls.contains(this)) {
+        disconnect();
+        execute(delivery);
+      }
+    }
+
+    private void disconnect() {
+      calls.remove(this);
+      closeAtServer.run();
+    }
+  }
+}
