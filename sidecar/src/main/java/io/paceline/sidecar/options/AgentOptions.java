@@ -224,15 +224,18 @@ public final class AgentOptions {
 
   /** The pods to register; absent without {@code --kubernetes-node}. */
   public Optional<PodsConfig> pods() {
-    return get(AgentSettings.KUBERNETES_NODE)
-        .map(
-            node ->
-                new PodsConfig(
-                    node,
-                    apiServer(),
-                    get(AgentSettings.KUBERNETES_ACCOUNT).orElse(Path.of(POD_ACCOUNT)),
-                    get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of("*:*")),
-                    get(Settings.DATA_DIR)));
+    // No lambda: picocli would inspect its method, and so load a class of the optional module.
+    Optional<String> node = get(AgentSettings.KUBERNETES_NODE);
+    if (node.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PodsConfig(
+            node.get(),
+            apiServer(),
+            get(AgentSettings.KUBERNETES_ACCOUNT).orElse(Path.of(POD_ACCOUNT)),
+            get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of("*:*")),
+            get(Settings.DATA_DIR)));
   }
 
   private URI apiServer() {
