@@ -8,91 +8,113 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Hosts that each watch some services of Consul, all in this process. Host {@code h} watches {@code
- * svc-(h * WATCHED)} and those that follow. They run until the process is killed.
+ * Hosts that each register the service {@code app} and watch some services of Consul, all in this
+ * process. Host {@code h} watches {@code svc-(h * WATCHED)} and those that follow. They run until
+ * the process is killed.
  *
  * <pre>
- * CatalogReaders used HOSTS WATCHED SERVER   a Paceline member for each host, with the defaults
- * CatalogReaders all HOSTS WATCHED SERVER    the same, and each follows everything
- * CatalogReaders consul HOSTS WATCHED        blocking queries at Consul's clients on 127.0.1.N
+ * CatalogReaders gossip HOSTS WATCHED SERVER   a Paceline member for each host, in one cluster
+ * CatalogReaders all HOSTS WATCHED SERVER      the same, and each follows everything
+ * CatalogReaders alone HOSTS WATCHED SERVER    Paceline members without gossip
+ * CatalogReaders consul HOSTS WATCHED          blocking queries at Consul's clients on 127.0.1.N
  * </pre>
  *
- * Prints {@code up} when each watch has its first instance, and {@code change} for each later one.
+ * <p>It prints {@code first THREADS} when the first watch has its instance, {@code up THREADS} when
+ * all have, and {@code change} for each later change. {@code THREADS} counts all threads of the
+ * JVM.
  */
 public final class CatalogReaders {
-  private final CountDownLatch loading;
+  private final String kind;
   private final List<String> seeds = new ArrayList<>();
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final Semaphore loaded = new Semaphore(0);
 
-  private CatalogReaders(int watches) {
-    this.loading = new CountDownLatch(watches);
+  /** Starts to watch one service at one host. */
+  private interface Host {
+    void watch(String service);
+  }
+
+  private CatalogReaders(String kind) {
+    this.kind = kind;
   }
 
   public static void main(String[] args) throws Exception {
     int hosts = Integer.parseInt(args[1]);
     int watched = Integer.parseInt(args[2]);
-    CatalogReaders readers = new CatalogReaders(hosts * watched);
-    for (int host = 0; host < hosts; host++) {
-      List<String> services = new ArrayList<>();
+    CatalogReaders readers = new CatalogReaders(args[0]);
+    for (int h = 0; h < hosts; h++) {
+      Host host = args[0].equals("consul") ? readers.consulClient(h) : readers.member(h, args[3]);
       for (int i = 0; i < watched; i++) {
-        services.add("svc-" + (host * watched + i));
-      }
-      if (args[0].equals("consul")) {
-        String client = "http://127.0.1." + (host + 1) + ":8500";
-        services.forEach(service -> new Thread(() -> readers.poll(client, service)).start());
-      } else {
-        readers.watch(readers.member(args[0] + host, args[3]), services, args[0].equals("all"));
+        host.watch("svc-" + (h * watched + i));
+        if (h == 0 && i == 0) {
+          readers.report("first", 1);
+        }
       }
     }
-    readers.loading.await();
-    System.out.println("up");
+    readers.report("up", hosts * watched - 1);
     Thread.currentThread().join();
   }
 
-  private ServiceCatalog member(String name, String server) throws IOException {
-    Paceline member =
-        Paceline.builder()
-            .node(name)
-            .bind("127.0.0.1:0")
-            .join(seeds.toArray(String[]::new))
-            .consul(server)
-            .shutdownHook(false)
-            .start();
-    if (seeds.isEmpty()) {
+  private void report(String stage, int watches) throws InterruptedException {
+    loaded.acquire(watches);
+    System.out.println(stage + " " + ManagementFactory.getThreadMXBean().getThreadCount());
+  }
+
+  private Host member(int number, String server) throws IOException {
+    Paceline.Builder builder =
+        Paceline.builder().node(kind + number).consul(server).shutdownHook(false);
+    boolean gossips = !kind.equals("alone");
+    if (gossips) {
+      builder.bind("127.0.0.1:0").join(seeds.toArray(String[]::new));
+    }
+    Paceline member = builder.start();
+    if (gossips && seeds.isEmpty()) {
       seeds.add("127.0.0.1:" + member.node().address().getPort());
     }
-    return member.catalog();
+    member.register("app", 8080);
+    if (kind.equals("all")) {
+      CatalogFront.of(member.catalog()).retain(ALL, Scope.LOCAL);
+    }
+    return service -> watch(member.catalog(), service);
   }
 
-  private void watch(ServiceCatalog catalog, List<String> services, boolean everything) {
-    if (everything) {
-      CatalogFront.of(catalog).retain(ALL, Scope.LOCAL);
-    }
-    for (String service : services) {
-      CountDownLatch first = new CountDownLatch(1);
-      catalog.watch(
-          service,
-          event -> {
-            if (event instanceof CatalogEvent.Updated) {
-              System.out.println("change");
-            } else if (first.getCount() > 0 && !catalog.lookup(service).isEmpty()) {
-              first.countDown();
-              loading.countDown();
-            }
-          });
-    }
+  private void watch(ServiceCatalog catalog, String service) {
+    AtomicBoolean first = new AtomicBoolean(true);
+    catalog.watch(
+        service,
+        event -> {
+          if (event instanceof CatalogEvent.Updated) {
+            System.out.println("change");
+          } else if (!catalog.lookup(service).isEmpty() && first.getAndSet(false)) {
+            loaded.release();
+          }
+        });
   }
 
-  private void poll(String client, String service) {
+  private Host consulClient(int number) throws IOException, InterruptedException {
+    String client = "http://127.0.1." + (number + 1) + ":8500";
+    HttpClient http = HttpClient.newHttpClient();
+    HttpRequest register =
+        HttpRequest.newBuilder(URI.create(client + "/v1/agent/service/register"))
+            .PUT(HttpRequest.BodyPublishers.ofString("{\"Name\": \"app\", \"Port\": 8080}"))
+            .build();
+    if (http.send(register, HttpResponse.BodyHandlers.discarding()).statusCode() != 200) {
+      throw new IOException("could not register at " + client);
+    }
+    return service -> new Thread(() -> poll(http, client, service)).start();
+  }
+
+  private void poll(HttpClient http, String client, String service) {
     try {
       String index = "0";
       while (true) {
@@ -101,7 +123,7 @@ public final class CatalogReaders {
             http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
         String next = response.headers().firstValue("X-Consul-Index").orElseThrow();
         if (index.equals("0")) {
-          loading.countDown();
+          loaded.release();
         } else if (!next.equals(index)) {
           System.out.println("change");
         }
