@@ -15,7 +15,8 @@ class ConsulDnsExampleIT {
   private static final String JAR = "examples/target/paceline-examples.jar";
 
   @Test
-  void dns_has_a_local_service_and_one_of_consul(@TempDir Path directory) throws IOException {
+  void the_examples_find_a_service_that_only_consul_has(@TempDir Path directory)
+      throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev();
         Shell shell = new Shell(directory, Map.of())) {
       consul.put(
@@ -27,6 +28,9 @@ class ConsulDnsExampleIT {
       assertThat(
               shell.java("-cp", JAR, ConsulDnsExample.class.getName(), consul.http()).awaitExit(0))
           .contains("web.service.consul [8080]", "db.service.consul [5432]");
+      assertThat(
+              shell.java("-cp", JAR, AgentlessExample.class.getName(), consul.http()).awaitExit(0))
+          .contains("192.0.2.1:5432");
     }
   }
 }
