@@ -54,6 +54,9 @@ public final class AclAuthorizer implements AutoCloseable {
     /** As a rule of a policy. */
     @Override
     public String toString() {
+      if (resource.equals("operator")) {
+        return "operator = \"%s\"".formatted(access);
+      }
       String kind = segment.isEmpty() ? resource + "_prefix" : resource;
       return "%s \"%s\" { policy = \"%s\" }".formatted(kind, segment, access);
     }

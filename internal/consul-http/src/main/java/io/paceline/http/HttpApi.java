@@ -184,8 +184,8 @@ public final class HttpApi implements HttpHandler {
     }
 
     /**
-     * Lets the caller's Consul token decide what it may register and read, and keeps that token
-     * with a service that it registers. Without it, such tokens are ignored.
+     * Lets the caller's Consul token decide what it may register, read and operate, and keeps that
+     * token with a service that it registers. Without it, such tokens are ignored.
      */
     public Builder acls(ConsulAcls value) {
       acls = Optional.of(value);
@@ -216,11 +216,11 @@ public final class HttpApi implements HttpHandler {
       } else {
         new MissingStoreApi().addTo(routes);
       }
+      UnsupportedApi.addTo(routes);
       if (acls.isPresent()) {
         ConsulAcls consul = acls.get();
         routes.wrapped(
-            (path, handler) -> consul.guard(path, handler, registry),
-            guarded -> addOwnRoutes(guarded, agent, blocking));
+            consul.guard(registry, node), guarded -> addOwnRoutes(guarded, agent, blocking));
       } else {
         addOwnRoutes(routes, agent, blocking);
       }
@@ -235,8 +235,10 @@ public final class HttpApi implements HttpHandler {
           passThrough.isPresent()
               ? new FederatedReads(agent, passThrough.get()::forward)
               : UnaryOperator.identity();
-      routes.wrapped((path, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
-      routes.wrapped((path, read) -> federated.apply(read), new HealthApi(agent, blocking)::addTo);
+      routes.wrapped(
+          (path, right, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
+      routes.wrapped(
+          (path, right, read) -> federated.apply(read), new HealthApi(agent, blocking)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 
       new PrometheusTargetsApi(agent).addTo(routes);
@@ -256,7 +258,6 @@ public final class HttpApi implements HttpHandler {
         new EventApi(agent, member, blocking).addTo(routes);
         new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);
       }
-      UnsupportedApi.addTo(routes);
       moreRoutes.forEach(adder -> adder.accept(routes));
     }
   }

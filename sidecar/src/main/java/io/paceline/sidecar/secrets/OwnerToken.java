@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.paceline.files.AtomicFile;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.SecretFile;
 import java.io.IOException;
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnerToken implements AutoCloseable {
   private static final String FILE_NAME = "owner-token";
-
-  /** No token of a file can have this name. */
-  private static final Identity OWNER = Identity.ofToken("(owner)", Rights.OPERATE);
 
   /** The file's JSON: the token, and where its agent listens. */
   private record Content(@Nullable String token, @Nullable String address, int port) {}
@@ -60,7 +56,7 @@ public final class OwnerToken implements AutoCloseable {
     }
     if (secret.isEmpty()) {
       secret = HttpTokens.newSecret();
-      accepted = HttpTokens.of(secret, OWNER);
+      accepted = HttpTokens.of(secret, Identity.OWNER);
     }
     Content content = new Content(secret, http.getAddress().getHostAddress(), http.getPort());
     byte[] json = new Gson().toJson(content).getBytes(StandardCharsets.UTF_8);

@@ -9,6 +9,11 @@ public abstract class Identity {
   /** Code in the agent's own process, which has every right. */
   public static final Identity IN_PROCESS = ofToken("in-process", Rights.OPERATE);
 
+  /**
+   * The user who runs the agent, and so can read its files. No token of a file can have this name.
+   */
+  public static final Identity OWNER = ofToken("(owner)", Rights.OPERATE);
+
   Identity() {}
 
   /** A client that has sent the token of this name. */

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Removes from a response the services, nodes and checks that a token may not read (Consul: {@code
- * aclfilter}). It works on the JSON, so responses are made and cached once for all tokens.
+ * Removes from a response the services, nodes, checks and events that a token may not read (Consul:
+ * {@code aclfilter}). It works on the JSON, so responses are made and cached once for all tokens.
  */
 record AclFilter(HttpCall call, Bytes body) {
   /** What a token needs to see the whole response. */
@@ -63,6 +63,12 @@ record AclFilter(HttpCall call, Bytes body) {
 
   /** At the agent's own endpoints, the right to read a service covers its checks. */
   private boolean isReadable(JsonObject entry, Predicate<Permission> allowed) {
+    if (call.path().equals(RoutePermissions.MEMBERS)) {
+      return allowed.test(readNode(entry.get("Name").getAsString()));
+    }
+    if (call.path().equals(RoutePermissions.EVENTS)) {
+      return allowed.test(RoutePermissions.readEvent(entry.get("Name").getAsString()));
+    }
     Optional<String> service = name(entry, "Service").or(() -> name(entry, "ServiceName"));
     boolean local = service.isPresent() && call.path().startsWith("/v1/agent/");
     return service.map(name -> allowed.test(readService(name))).orElse(true)

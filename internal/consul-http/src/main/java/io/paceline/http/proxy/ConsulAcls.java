@@ -15,12 +15,15 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.AclAuthorizer;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
+import io.paceline.http.routing.Router;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,15 +32,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
- * Applies Consul's ACLs to the requests that the agent handles itself, so that no caller borrows
- * the rights of the agent's token (ADR 90). A write that the caller's token does not permit gets
- * 403. A list loses the entries that the token may not read. Thread-safe.
+ * Applies Consul's ACLs to the requests that the agent handles itself, as Consul's agent does (ADR
+ * 90). A request that the caller's token does not permit gets 403, and a list loses the entries
+ * that the token may not read. Thread-safe.
  *
- * <p>If the agent has no token, or the caller has the same one, there is nothing to borrow, and
- * requests do not depend on the servers.
+ * <p>There are two kinds of routes. Those of the <em>catalog</em> use a token that the agent holds:
+ * its own, or that of a service. No caller may borrow its rights. If the caller has that same
+ * token, there is nothing to borrow, and the request does not depend on the servers. The routes of
+ * the <em>agent itself</em>, such as leave, use no token, so the servers decide for every caller.
+ * The exception is a caller with one of Paceline's own tokens, whose rights the router has checked.
  */
 public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
@@ -74,12 +79,32 @@ public final class ConsulAcls implements AutoCloseable {
     return servers.defaultAclPolicy();
   }
 
-  /** The handler of a route that the agent answers itself, behind the ACLs that apply to it. */
-  public HttpHandler guard(String route, HttpHandler handler, ServiceRegistry registry) {
+  /**
+   * Returns the wrapper that puts the routes which the agent answers itself behind the ACLs.
+   *
+   * @param agent the agent's name, which {@code agent} rules match
+   */
+  public Router.Wrapper guard(ServiceRegistry registry, String agent) {
     RoutePermissions permissions = new RoutePermissions(registry);
+    return (route, right, handler) -> {
+      HttpHandler open = guardCatalog(route, handler, permissions);
+      HttpHandler guarded =
+          route.equals(RoutePermissions.EVENTS)
+              ? call -> vet(call, open, (token, reply) -> filter(call, token, reply))
+              : permissions
+                  .toOperate(route, right, agent)
+                  .<HttpHandler>map(
+                      needed -> call -> operate(call, right, open, needed.apply(call)))
+                  .orElse(open);
+      return call -> (protectsAgentFrom(call) ? guarded : open).handle(call);
+    };
+  }
+
+  private HttpHandler guardCatalog(
+      String route, HttpHandler handler, RoutePermissions permissions) {
     Optional<HttpHandler> write =
         node.flatMap(own -> permissions.toWrite(route, own))
-            .map(needed -> call -> write(call, handler, needed));
+            .map(needed -> call -> write(call, handler, permissions, needed.apply(call)));
     if (write.isPresent() || !showsConsul) {
       return write.orElse(handler);
     }
@@ -98,29 +123,58 @@ public final class ConsulAcls implements AutoCloseable {
         .orElse(handler);
   }
 
+  /** The agent's owner can read the agent's token from its file, and so need not send it. */
   private ConsulToken tokenOf(HttpCall call) {
-    return call.aclToken().map(ConsulToken::of).orElse(defaultToken);
+    return call.aclToken()
+        .map(ConsulToken::of)
+        .orElse(isOwner(call) ? authorizer.ownToken() : defaultToken);
+  }
+
+  private static boolean isOwner(HttpCall call) {
+    return call.caller().identity().equals(Identity.OWNER);
   }
 
   private boolean couldBorrowRights(ConsulToken caller) {
-    String own = authorizer.ownToken().secret();
-    return !own.isEmpty()
-        && !MessageDigest.isEqual(caller.secret().getBytes(UTF_8), own.getBytes(UTF_8));
+    return differs(caller, authorizer.ownToken().secret());
+  }
+
+  private static boolean differs(ConsulToken caller, String held) {
+    return !held.isEmpty()
+        && !MessageDigest.isEqual(caller.secret().getBytes(UTF_8), held.getBytes(UTF_8));
+  }
+
+  // The agent itself.
+
+  /** Without a sign that Consul has ACLs, an outage of the servers must not lock operators out. */
+  private boolean protectsAgentFrom(HttpCall call) {
+    return call.caller().identity().tokenName().isEmpty()
+        && (authorizer.ownToken().isPresent() || defaultPolicy().equals(Optional.of("deny")));
+  }
+
+  /** A plain read runs first, because it may need the request's headers. All else waits. */
+  private CompletionStage<HttpReply> operate(
+      HttpCall call, Right right, HttpHandler handler, Set<Permission> needed) {
+    return right == Right.READ
+        ? vet(call, handler, (token, reply) -> release(reply, require(call, token, needed)))
+        : require(call, tokenOf(call), needed)
+            .thenComposeAsync(ok -> handler.handle(call), RequestPool.EXECUTOR);
   }
 
   // Writes.
 
   private CompletionStage<HttpReply> write(
-      HttpCall call, HttpHandler handler, Function<HttpCall, Set<Permission>> toWrite) {
+      HttpCall call, HttpHandler handler, RoutePermissions permissions, Set<Permission> needed) {
     Optional<String> given = call.aclToken();
     ConsulToken caller = tokenOf(call);
-    boolean vetted = couldBorrowRights(caller);
+    boolean vetted =
+        !isOwner(call)
+            && (couldBorrowRights(caller)
+                || permissions.tokensOf(needed).anyMatch(held -> differs(caller, held.secret())));
     boolean registers = call.path().equals(RoutePermissions.REGISTER);
     ConsulToken writer = given.isPresent() ? caller : authorizer.ownToken();
     if (!vetted && !(registers && writer.isPresent())) {
       return handler.handle(call);
     }
-    Set<Permission> needed = toWrite.apply(call);
     // In Consul too, write access to a node allows removing all of its services.
     if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
       call.caller().restrictTo(needed.stream().map(Permission::segment).collect(toSet()));
@@ -161,10 +215,12 @@ public final class ConsulAcls implements AutoCloseable {
 
   /** The response is vetted, not the request: a blocking query may return services that are new. */
   private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
+    return couldBorrowRights(tokenOf(call)) ? vet(call, handler, vetting) : handler.handle(call);
+  }
+
+  private CompletionStage<HttpReply> vet(HttpCall call, HttpHandler handler, Vetting vetting) {
     ConsulToken token = tokenOf(call);
-    return couldBorrowRights(token)
-        ? handler.handle(call).thenCompose(reply -> vetting.apply(token, reply))
-        : handler.handle(call);
+    return handler.handle(call).thenCompose(reply -> vetting.apply(token, reply));
   }
 
   private static CompletionStage<HttpReply> release(

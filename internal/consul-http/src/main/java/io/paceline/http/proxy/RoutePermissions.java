@@ -3,13 +3,16 @@ package io.paceline.http.proxy;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -22,6 +25,8 @@ import java.util.stream.Stream;
  */
 record RoutePermissions(ServiceRegistry registry) {
   static final String REGISTER = "/v1/agent/service/register";
+  static final String MEMBERS = "/v1/agent/members";
+  static final String EVENTS = "/v1/event/list";
 
   private static final Set<Permission> READ_ALL = Set.of(readService(""), readNode(""));
 
@@ -31,6 +36,10 @@ record RoutePermissions(ServiceRegistry registry) {
 
   static Permission readNode(String name) {
     return new Permission("node", name, "read");
+  }
+
+  static Permission readEvent(String name) {
+    return new Permission("event", name, "read");
   }
 
   static boolean isOfNode(Permission permission) {
@@ -46,6 +55,9 @@ record RoutePermissions(ServiceRegistry registry) {
     return route.startsWith("/v1/health/")
         || route.startsWith("/v1/catalog/service")
         || route.startsWith("/v1/catalog/node")
+        || route.startsWith("/v1/catalog/connect/")
+        || route.startsWith("/v1/coordinate/node")
+        || route.equals(MEMBERS)
         || route.equals("/v1/agent/services")
         || route.equals("/v1/agent/checks");
   }
@@ -63,6 +75,11 @@ record RoutePermissions(ServiceRegistry registry) {
           "/v1/paceline/overview",
           "/v1/paceline/changes" ->
           needs(call -> READ_ALL.stream());
+      case "/v1/paceline/members",
+          "/v1/paceline/why/",
+          "/v1/paceline/rtt/",
+          "/v1/paceline/datacenters" ->
+          needs(call -> Stream.of(readNode("")));
       default -> Optional.empty();
     };
   }
@@ -98,6 +115,55 @@ record RoutePermissions(ServiceRegistry registry) {
               ? needs(call -> ownersOfCheck(call.rest()).flatMap(ofOwner))
               : Optional.empty();
     };
+  }
+
+  /**
+   * For the routes that show or operate the agent itself. Every route that no other rule covers is
+   * one of them, so a new route is protected without an entry here.
+   *
+   * @param agent the agent's name, which {@code agent} rules match
+   */
+  Optional<Function<HttpCall, Set<Permission>>> toOperate(String route, Right right, String agent) {
+    return switch (route) {
+      case "/v1/status/leader",
+          "/v1/status/peers",
+          "/v1/catalog/datacenters",
+          "/v1/agent/version",
+          EVENTS ->
+          Optional.empty();
+      case "/v1/agent/host", "/debug/threads", "/debug/heap", "/debug/jfr" ->
+          needs(call -> Stream.of(new Permission("operator", "", "read")));
+      case "/v1/agent/force-leave/" ->
+          needs(call -> Stream.of(new Permission("operator", "", "write")));
+      case "/v1/event/fire/" ->
+          needs(call -> Stream.of(new Permission("event", call.rest(), "write")));
+      case "/v1/paceline/changes" ->
+          needs(call -> showsEvents(call) ? Stream.of(readEvent("")) : Stream.empty());
+      default ->
+          right == Right.NONE
+                  || isFiltered(route)
+                  || toRead(route).isPresent()
+                  || toWrite(route, agent).isPresent()
+              ? Optional.empty()
+              : needs(
+                  call ->
+                      Stream.of(new Permission("agent", agent, call.isRead() ? "read" : "write")));
+    };
+  }
+
+  private static boolean showsEvents(HttpCall feed) {
+    return !feed.has("topic")
+        || feed.parameters("topic").stream()
+            .map(topic -> topic.toUpperCase(Locale.ROOT))
+            .anyMatch("EVENTS"::equals);
+  }
+
+  /** Returns the tokens with which the services of these permissions are written to Consul. */
+  Stream<ServiceToken> tokensOf(Set<Permission> permissions) {
+    return registry.registrations().stream()
+        .filter(instance -> permissions.contains(writeService(instance.service())))
+        .flatMap(
+            instance -> registry.service(instance.id()).flatMap(RegisteredService::token).stream());
   }
 
   private static Optional<Function<HttpCall, Set<Permission>>> needs(

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -131,26 +130,31 @@ public final class Router implements HttpHandler {
     return CompletableFuture.completedStage(reply);
   }
 
+  /** Puts a handler in front of that of a route. */
+  @FunctionalInterface
+  public interface Wrapper {
+    /** Returns the handler that takes the place of the route's own. */
+    HttpHandler wrap(String path, Right right, HttpHandler handler);
+  }
+
   /** Collects routes; each path has one method. */
   public static final class Builder {
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
     private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
 
-    private BiFunction<String, HttpHandler, HttpHandler> wrapper = (path, handler) -> handler;
+    private Wrapper wrapper = (path, right, handler) -> handler;
 
     private Builder() {}
 
     /**
      * Adds routes, each with a wrapper around its handler. The wrapper of a nested call sees a
      * request first.
-     *
-     * @param around gets the path and the handler of each route
      */
-    public Builder wrapped(
-        BiFunction<String, HttpHandler, HttpHandler> around, Consumer<Builder> adder) {
-      BiFunction<String, HttpHandler, HttpHandler> before = wrapper;
-      wrapper = (path, handler) -> around.apply(path, before.apply(path, handler));
+    public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
+      Wrapper before = wrapper;
+      wrapper =
+          (path, right, handler) -> around.wrap(path, right, before.wrap(path, right, handler));
       adder.accept(this);
       wrapper = before;
       return this;
@@ -189,7 +193,8 @@ public final class Router implements HttpHandler {
 
     private Builder add(String method, String path, Right right, HttpHandler handler) {
       if (routes.putIfAbsent(
-              path, new Route(method, requireNonNull(right, "right"), wrapper.apply(path, handler)))
+              path,
+              new Route(method, requireNonNull(right, "right"), wrapper.wrap(path, right, handler)))
           != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }

@@ -115,17 +115,19 @@ final class AgentDaemon implements MemberDaemon {
   /** The last word of the class histogram is the sum of all bytes. */
   @Override
   public long heapKib() throws IOException {
-    String histogram = http.get("/debug/heap").ok().strip();
+    String histogram = asOwner().get("/debug/heap").ok().strip();
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / 1024;
   }
 
   /** Installs (POST), uses (PUT) or removes (DELETE) a gossip key on all alive members. */
   void keyring(String method, String key) throws IOException {
+    asOwner().send(method, "/v1/operator/keyring", Map.of("Key", key)).ok();
+  }
+
+  private LocalHttp asOwner() throws IOException {
     String file = field(http.get("/v1/paceline/owner-token").ok(), "File");
     String token = field(http.machine().read(file), "token");
-    new LocalHttp(http.machine(), Map.of("X-Consul-Token", token))
-        .send(method, "/v1/operator/keyring", Map.of("Key", key))
-        .ok();
+    return new LocalHttp(http.machine(), Map.of("X-Consul-Token", token));
   }
 
   private static String field(String json, String name) {

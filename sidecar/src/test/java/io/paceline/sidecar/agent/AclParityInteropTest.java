@@ -1,0 +1,252 @@
+package io.paceline.sidecar.agent;
+
+import static java.net.http.HttpRequest.BodyPublishers.ofString;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParser;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
+import io.paceline.testing.Secrets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same requests with the same tokens to Consul's agent and to Paceline's. Both are called
+ * {@code srv1}, and have the services {@code web} and {@code vault}. Paceline's own token has the
+ * least rights that a host needs, and Consul's ACLs deny by default.
+ */
+@Timeout(180)
+@Interop
+class AclParityInteropTest {
+  private static final String ROOT = UUID.randomUUID().toString();
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  /** Paceline's node has a prefix, so the rules name both nodes. */
+  private static final String HOST_RULES =
+      """
+      service_prefix "" { policy = "read" }   node_prefix "" { policy = "read" }
+      node "paceline-srv1" { policy = "write" }   session "paceline-srv1" { policy = "write" }
+      node "srv1" { policy = "write" }
+      """;
+
+  private static final List<String> REQUESTS =
+      List.of(
+          "GET agent/self",
+          "GET agent/host",
+          "GET agent/metrics",
+          "GET agent/monitor",
+          "GET agent/members",
+          "GET agent/services",
+          "GET agent/checks",
+          "GET agent/service/web",
+          "GET agent/health/service/id/vault",
+          "GET agent/health/service/name/web",
+          "GET catalog/datacenters",
+          "GET catalog/services",
+          "GET catalog/nodes",
+          "GET catalog/service/vault",
+          "GET catalog/connect/web",
+          "GET health/service/web",
+          "GET health/checks/vault",
+          "GET health/state/any",
+          "GET event/list",
+          "GET status/leader",
+          "GET status/peers",
+          "GET kv/key",
+          "PUT agent/check/pass/service:web",
+          "PUT agent/check/pass/service:vault",
+          "PUT agent/service/maintenance/vault?enable=false",
+          "PUT agent/maintenance?enable=false",
+          "PUT agent/join/127.0.0.1:1",
+          "PUT event/fire/deploy");
+
+  /** The names whose visibility is compared. */
+  private static final List<String> NAMES = List.of("\"web\"", "\"vault\"", "\"deploy\"", "srv1");
+
+  private static final Map<String, String> TOKENS = new LinkedHashMap<>();
+  private static ConsulProcess consul;
+  private static Agent agent;
+
+  private record Answer(int status, String body) {}
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    String tokens = "initial_management=\"%1$s\" agent=\"%1$s\" default=\"%1$s\"".formatted(ROOT);
+    consul =
+        ConsulProcess.startDev(
+            "-hcl=acl{enabled=true default_policy=\"deny\" tokens{" + tokens + "}}");
+    TOKENS.put("none", "");
+    createToken("host", HOST_RULES);
+    createToken(
+        "web", "service \"web\" { policy = \"write\" } node_prefix \"\" { policy = \"read\" }");
+    createToken(
+        "monitor", "agent \"srv1\" { policy = \"read\" } event_prefix \"\" { policy = \"read\" }");
+    createToken(
+        "admin",
+        "agent \"srv1\" { policy = \"write\" } event \"deploy\" { policy = \"write\" } operator ="
+            + " \"read\"");
+    consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
+    Path file = Secrets.write(directory.resolve("token"), token("host"));
+    agent = Agents.start("srv1", "--consul " + consul.http() + " --consul-token-file " + file);
+
+    for (String address : List.of(consul.http(), paceline())) {
+      for (String service : List.of("web", "vault")) {
+        String body =
+            "{\"Name\":\"%s\",\"Check\":{\"TTL\":\"1h\",\"Status\":\"passing\"}}"
+                .formatted(service);
+        assertThat(send(address, ROOT, "PUT agent/service/register", body).status()).isEqualTo(200);
+      }
+      assertThat(send(address, ROOT, "PUT event/fire/deploy", "").status()).isEqualTo(200);
+      await().until(() -> send(address, ROOT, "GET event/list", "").body().contains("deploy"));
+    }
+    for (String read : List.of("health/service/web", "health/service/vault", "health/state/any")) {
+      await()
+          .until(() -> send(paceline(), ROOT, "GET " + read, "").body().contains("paceline-srv1"));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (agent != null) {
+      agent.close();
+    }
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void each_token_gets_the_same_status_and_sees_the_same_names_as_at_consuls_agent()
+      throws Exception {
+    SoftAssertions softly = new SoftAssertions();
+    for (String caller : TOKENS.keySet()) {
+      for (String request : REQUESTS) {
+        softly
+            .assertThat(describe(paceline(), caller, request))
+            .as("%s with the token %s", request, caller)
+            .isEqualTo(describe(consul.http(), caller, request));
+      }
+    }
+    softly.assertAll();
+  }
+
+  @Test
+  @Promise("C5")
+  void the_hosts_token_may_neither_stop_the_agent_nor_remove_what_another_token_registered()
+      throws Exception {
+    for (String address : List.of(consul.http(), paceline())) {
+      for (String request :
+          List.of(
+              "PUT agent/leave",
+              "PUT agent/reload",
+              "PUT agent/force-leave/other",
+              "PUT agent/service/deregister/vault")) {
+        for (String caller : List.of("none", "host", "monitor")) {
+          assertThat(send(address, token(caller), request, "").status())
+              .as("%s with the token %s at %s", request, caller, address)
+              .isEqualTo(403);
+        }
+      }
+    }
+  }
+
+  @Test
+  @Promise("C5")
+  void pacelines_own_endpoints_are_no_way_around_the_acls() throws Exception {
+    for (String request :
+        List.of(
+            "GET paceline/members",
+            "GET paceline/why/srv1",
+            "GET paceline/rtt/srv1",
+            "GET paceline/datacenters",
+            "PUT paceline/tags",
+            "PUT paceline/query/uptime",
+            "PUT paceline/drain",
+            "PUT coordinate/update")) {
+      assertThat(send(paceline(), "", request, "{}").status()).as(request).isEqualTo(403);
+    }
+    assertThat(send(paceline(), "", "GET coordinate/nodes", "").body()).doesNotContain("srv1");
+    assertThat(send(paceline(), token("host"), "GET paceline/changes?topic=events", "").status())
+        .isEqualTo(403);
+    assertThat(send(paceline(), token("host"), "GET paceline/changes?topic=members", "").status())
+        .isEqualTo(200);
+  }
+
+  @Test
+  void the_user_who_runs_the_agent_needs_no_consul_token() throws Exception {
+    String file = field(send(paceline(), "", "GET paceline/owner-token", "").body(), "File");
+    String owner = field(Files.readString(Path.of(file)), "token");
+
+    assertThat(send(paceline(), owner, "PUT agent/reload", "").status()).isEqualTo(200);
+    assertThat(send(paceline(), owner, "PUT agent/check/pass/service:vault", "").status())
+        .isEqualTo(200);
+    assertThat(send(paceline(), owner, "GET agent/services", "").body()).contains("vault");
+  }
+
+  /** The bodies of errors, and of the agents' reports about themselves, differ. */
+  private static String describe(String address, String caller, String request) throws IOException {
+    Answer answer = send(address, token(caller), request, "");
+    boolean comparable = answer.status() == 200 && !request.matches(".* agent/(self|metrics|host)");
+    return answer.status()
+        + " "
+        + (comparable ? NAMES.stream().filter(answer.body()::contains).toList() : "");
+  }
+
+  private static Answer send(String address, String token, String request, String body)
+      throws IOException {
+    String[] words = request.split(" ");
+    HttpRequest http =
+        HttpRequest.newBuilder(URI.create("http://" + address + "/v1/" + words[1]))
+            .method(words[0], ofString(body))
+            .header("X-Consul-Token", token)
+            .build();
+    HttpResponse<InputStream> response = HTTP.sendAsync(http, BodyHandlers.ofInputStream()).join();
+    boolean endless = Stream.of("agent/monitor", "paceline/changes").anyMatch(request::contains);
+    try (InputStream in = response.body()) {
+      return new Answer(response.statusCode(), endless ? "" : new String(in.readAllBytes(), UTF_8));
+    }
+  }
+
+  private static void createToken(String name, String rules) throws IOException {
+    consul.put("/v1/acl/policy", new Gson().toJson(Map.of("Name", name, "Rules", rules)));
+    String created = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + name + "\"}]}");
+    TOKENS.put(name, field(created, "SecretID"));
+  }
+
+  private static String token(String name) {
+    return TOKENS.getOrDefault(name, name);
+  }
+
+  private static String field(String json, String name) {
+    return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
+  }
+
+  private static String paceline() {
+    return "127.0.0.1:" + agent.httpAddress().getPort();
+  }
+}
