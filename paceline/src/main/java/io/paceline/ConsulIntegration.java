@@ -14,7 +14,6 @@ import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.reap.ReaperConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -51,10 +50,10 @@ public final class ConsulIntegration {
   private final Optional<ServiceCatalog> catalog;
   private final Optional<CatalogSource> merged;
   private final boolean exported;
+  private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
 
   private volatile Optional<AgentlessRegistration> registration = Optional.empty();
-  private volatile Optional<DeadPeerReaper> reaper = Optional.empty();
   private volatile Optional<RegistrySync> sync = Optional.empty();
   private volatile boolean ended;
 
@@ -106,7 +105,9 @@ public final class ConsulIntegration {
   private RegistrationConfig describeNode() {
     String name = members.localName();
     RegistrationConfig.Builder own =
-        RegistrationConfig.builder(name, address.get()).cluster(cluster);
+        RegistrationConfig.builder(name, address.get())
+            .cluster(cluster)
+            .sessionTtl(config.sessionTtl());
     if (inLanPool) {
       members.member(name).map(self -> self.tags().get("id")).ifPresent(own::lanPoolNode);
     }
@@ -132,12 +133,19 @@ public final class ConsulIntegration {
     registration = Optional.of(own);
     parts.add(
         members.catalog().watchAll(changed -> own.moveTo(address.get()))); // it lists the node
-    own.nodeRegistered().thenRun(() -> nodeRegistered.complete(null));
-    sync = Optional.of(parts.add(RegistrySync.start(members, own, catalog)));
-    if (!inLanPool) { // in the LAN pool, the servers detect failures themselves
-      ReaperConfig peers = ReaperConfig.builder(datacenter).peersOf(ownNode).build();
-      reaper = Optional.of(parts.add(DeadPeerReaper.start(servers, peers, members)));
-    }
+    nodeWanted
+        .thenCompose(wanted -> own.registerNode())
+        .thenRun(() -> nodeRegistered.complete(null));
+    ServerGroup group = servers.unwrap(ServerGroup.class);
+    sync = Optional.of(parts.add(RegistrySync.start(group, members, own, catalog)));
+    reaper().ifPresent(reaper -> reaper.follow(members, datacenter));
+  }
+
+  /** Completes when the servers have this local instance, and fails if they refuse it. */
+  CompletableFuture<Void> accepted(String id) {
+    return sync.filter(running -> !ended)
+        .orElseThrow(() -> new IllegalStateException("this member does not register in Consul"))
+        .accepted(id);
   }
 
   /** Waits until the servers have the local services, if this member writes them. */
@@ -200,8 +208,14 @@ public final class ConsulIntegration {
         : Optional.empty();
   }
 
-  /** Completes when Consul has {@link #ownNode} for the first time, and never if that is absent. */
-  public CompletableFuture<Void> nodeRegistered() {
+  /**
+   * Registers {@link #ownNode} even if this member has no service. Otherwise the first service
+   * creates the node.
+   *
+   * @return completes when Consul has the node for the first time, and never if it is absent
+   */
+  public CompletableFuture<Void> registerNode() {
+    nodeWanted.complete(null);
     return nodeRegistered.copy();
   }
 
@@ -212,7 +226,7 @@ public final class ConsulIntegration {
 
   /** Reports dead peers; present as {@link #registration} is, but not in Consul's LAN pool. */
   Optional<DeadPeerReaper> reaper() {
-    return reaper;
+    return registration.filter(own -> !inLanPool).map(own -> own.unwrap(DeadPeerReaper.class));
   }
 
   /** Returns the current values of the metrics whose names begin with {@code paceline.consul}. */

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ final class OpenRegistrations {
 
   private final ServiceRegistry registry;
   private final Supplier<CompletableFuture<Void>> shown;
+  private final Optional<ConsulIntegration> consul;
 
   // Guarded by this. Changes are submitted under the lock, and the registry keeps their order.
   private final Map<String, ServiceRegistration> byId = new HashMap<>();
@@ -42,9 +44,13 @@ final class OpenRegistrations {
   /**
    * @param shown completes when the member's catalog shows what the registry has published
    */
-  OpenRegistrations(ServiceRegistry registry, Supplier<CompletableFuture<Void>> shown) {
+  OpenRegistrations(
+      ServiceRegistry registry,
+      Supplier<CompletableFuture<Void>> shown,
+      Optional<ConsulIntegration> consul) {
     this.registry = registry;
     this.shown = shown;
+    this.consul = consul;
   }
 
   synchronized ServiceRegistration register(String service, int port) {
@@ -105,6 +111,12 @@ final class OpenRegistrations {
         .service(id)
         .filter(it -> !Names.equal(it.instance().service(), service))
         .isPresent();
+  }
+
+  CompletableFuture<Void> acceptedByConsul(ServiceRegistration registration) {
+    return consul
+        .orElseThrow(() -> new IllegalStateException("Consul is not configured"))
+        .accepted(registration.id());
   }
 
   Acknowledgements drain(ServiceRegistration registration) {

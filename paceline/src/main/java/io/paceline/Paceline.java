@@ -127,7 +127,7 @@ public final class Paceline implements AutoCloseable {
       consul =
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
       catalog = shownCatalog();
-      registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp);
+      registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
       dns =
           settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -248,8 +248,9 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Registers an instance, or replaces the one with its id. It blocks until the instance is stored
-   * and published locally, but waits for neither peers nor Consul. {@link #registry} has the same
-   * without blocking, and the other changes.
+   * and published locally, but waits for neither peers nor Consul; see {@link
+   * ServiceRegistration#awaitConsul}. {@link #registry} has the same without blocking, and the
+   * other changes.
    *
    * @param checks run in this process
    * @return drains and removes the instance; ignore it if the instance runs until {@link #close}
@@ -689,8 +690,9 @@ public final class Paceline implements AutoCloseable {
      * settings of Consul need this one.
      *
      * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind}, {@link #consulLan}
-     * or {@link #gossip} is called too. Without it, no gossip port is opened, and it takes a minute
-     * or two instead of seconds until a crashed process is critical in Consul.
+     * or {@link #gossip} is called too. Without it, no gossip port is opened, and it takes up to a
+     * minute instead of seconds until a crashed process is critical. A process that registers no
+     * service gets no node in Consul.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
@@ -755,6 +757,14 @@ public final class Paceline implements AutoCloseable {
      */
     public Builder consulRegister(boolean register) {
       return set(Settings.CONSUL_REGISTER, register);
+    }
+
+    /**
+     * Sets the TTL of the session that shows Consul that this process runs. A killed process counts
+     * as failed after twice this time, unless gossip reports it sooner. Default: 25 seconds.
+     */
+    public Builder consulSessionTtl(Duration time) {
+      return set(Settings.CONSUL_SESSION_TTL, time);
     }
 
     /** Joins the LAN gossip pool of Consul's servers, as a Consul client does. Default: false. */

@@ -1,7 +1,15 @@
 package io.paceline;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * An instance that {@link Paceline#register} has registered. To stop its server without a failed
@@ -28,6 +36,34 @@ public final class ServiceRegistration implements AutoCloseable {
 
   ServiceInstance instance() {
     return instance;
+  }
+
+  /**
+   * Blocks until Consul's catalog has the instance, on a node that is alive. Whatever the outcome,
+   * the instance stays registered in this process, which keeps trying to write it.
+   *
+   * @return this registration
+   * @throws ConsulException if the servers refuse the instance, its node or the node's session. The
+   *     kind is {@code DENIED} if the token lacks a right, and the message has Consul's reason
+   * @throws TimeoutException if no server has accepted or refused it in time
+   * @throws IllegalStateException if the member does not register in Consul or is closed, or if the
+   *     instance is no longer registered
+   */
+  public ServiceRegistration awaitConsul(Duration timeout)
+      throws ConsulException, TimeoutException, InterruptedException {
+    try {
+      owner.acceptedByConsul(this).get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      return this;
+    } catch (TimeoutException e) {
+      throw new TimeoutException("Consul has not accepted instance " + id() + " within " + timeout);
+    } catch (ExecutionException e) {
+      Throwable cause = requireNonNull(e.getCause());
+      String text = "could not register instance " + id() + " in Consul: " + cause.getMessage();
+      if (cause instanceof ConsulException refusal && refusal.kind() != Kind.CANCELLED) {
+        throw new ConsulException(refusal.kind(), text, refusal);
+      }
+      throw new IllegalStateException(text, cause);
+    }
   }
 
   /**

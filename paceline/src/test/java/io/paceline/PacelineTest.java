@@ -11,6 +11,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.reap.DeadPeerReaper;
+import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.ConsulProcess;
@@ -201,9 +202,28 @@ class PacelineTest {
         assertThat(a.registry().acknowledged().join().received()).isEqualTo(1);
         assertThat(consul.get("/v1/health/service/web?passing")).contains("paceline-a");
         eventually(() -> srv(a, "legacy").toString().contains(":70"));
-        assertThat(a.consul().orElseThrow().nodeRegistered()).succeedsWithin(PATIENCE);
+        assertThat(a.consul().orElseThrow().registerNode()).succeedsWithin(PATIENCE);
       }
       assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
+    }
+  }
+
+  @Test
+  @Interop
+  void program_gets_a_node_with_its_first_service_and_can_wait_for_consuls_verdict()
+      throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Paceline a = Paceline.builder().node("a").consul(consul.http()).start();
+        Paceline b = Paceline.builder().node("b").consul(consul.http()).start()) {
+      a.catalog().load("consul").join();
+      assertThat(consul.get("/v1/catalog/nodes")).doesNotContain("paceline-a");
+      a.register("web", 8080).awaitConsul(PATIENCE);
+      assertThat(consul.get("/v1/health/service/web?passing")).contains("paceline-a");
+
+      consul.put("/v1/catalog/register", "{\"Node\":\"paceline-b\",\"Address\":\"10.0.0.9\"}");
+      assertThatThrownBy(() -> b.register("web", 8081).awaitConsul(PATIENCE))
+          .isInstanceOf(ConsulException.class)
+          .hasMessageContaining("belongs to another process");
     }
   }
 

@@ -4,17 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
-import io.paceline.consul.register.RegistrationLoop;
+import io.paceline.consul.reap.DeadPeerReaper;
+import io.paceline.consul.register.Registration;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,18 +22,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this process's services directly with the Consul servers, on a dedicated node whose
- * liveness is tracked by a session. An instance is written again whenever the catalog loses it,
- * until it is deregistered (Consul: anti-entropy). Unreachable servers only delay registrations.
+ * Registers this process's services directly with the Consul servers, on a node of its own. The
+ * node is created with the first service. An instance is written again whenever the catalog loses
+ * it, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
+ * registrations.
  *
- * <p>Thread-safe. Only {@link #leave}, {@link #close} and {@link #onInterrupt} block; a dedicated
- * thread does the work. Futures complete on shared threads, so code that is chained to them may
- * block.
+ * <p>The process renews a session while it runs. If it is killed, the session ends, and its
+ * instances count as critical. For servers that do not mark them by themselves, each registration
+ * also marks and removes the nodes of killed peers, if its token may write them.
+ *
+ * <p>Thread-safe. Only {@link #leave}, {@link #close} and {@link #onInterrupt} block. Futures
+ * complete on shared threads, so code that is chained to them may block.
  */
 public final class AgentlessRegistration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentlessRegistration.class);
@@ -43,24 +47,18 @@ public final class AgentlessRegistration implements AutoCloseable {
   /** The time limit of {@link #leave}. It allows failover past two unresponsive servers. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(5);
 
-  private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
-
-  /** Time for a write in progress to finish. If aborted, it could be applied after the removal. */
-  private static final Duration WRITE_MAX = Duration.ofSeconds(1);
-
   private final ServerGroup servers;
   private final RegistrationConfig config;
-  private final RegistrationLoop loop;
-  private final Thread thread;
+  private final Registration engine;
+  private final DeadPeerReaper reaper;
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
 
   // guarded by this
   private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+  private String address;
   private final Map<String, ConsulToken> tokens = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
-  private String address;
-  private boolean changed;
-  private boolean recovered;
+  private boolean changed; // since the engine was last told
   private boolean closed;
   private State state = State.of(false, Optional.empty(), 0);
 
@@ -91,15 +89,15 @@ public final class AgentlessRegistration implements AutoCloseable {
     this.servers = servers;
     this.config = config;
     this.address = config.address();
-    this.loop = new RegistrationLoop(servers, config, servers.nanoTime());
-    this.thread = OwnedThreads.daemon("paceline-consul-registration", this::run);
+    synchronized (this) { // the engine may report before the constructor has ended
+      this.engine = new Registration(servers, config, this::report);
+      this.reaper = new DeadPeerReaper(servers, config);
+    }
   }
 
-  /** Starts registering the node, even without services. The caller closes the servers. */
+  /** Starts a registration without services. The caller closes the servers, after it. */
   public static AgentlessRegistration start(ConsulServers servers, RegistrationConfig config) {
-    AgentlessRegistration registration = new AgentlessRegistration(servers.group(), config);
-    registration.thread.start();
-    return registration;
+    return new AgentlessRegistration(servers.group(), config);
   }
 
   /** The name of the node that the services are on. */
@@ -113,9 +111,13 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Completes when the node is first alive in the catalog; exceptionally if this is closed before.
+   * Registers the node even if it has no service, for example to own the sessions of locks.
+   *
+   * @return completes when the node is first alive in the catalog; exceptionally if this is closed
+   *     before. A refusal is retried, and shows in {@link #state}
    */
-  public CompletableFuture<Void> nodeRegistered() {
+  public CompletableFuture<Void> registerNode() {
+    servers.driver().execute(engine::wantNode);
     return nodeRegistered.whenCompleteAsync((done, failure) -> {}, SharedThreads.EXECUTOR);
   }
 
@@ -123,8 +125,8 @@ public final class AgentlessRegistration implements AutoCloseable {
    * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
    *
    * @return completed when the catalog has it; exceptionally with a {@link ConsulException} if the
-   *     servers deny or reject it, or when this is closed. A failed instance stays registered here
-   *     and is retried; it delays no other
+   *     servers deny or reject it, its node or the node's session, or when this is closed. A failed
+   *     instance stays registered here and is retried; it delays no other
    * @throws IllegalArgumentException if Consul's rules forbid it
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
@@ -192,8 +194,15 @@ public final class AgentlessRegistration implements AutoCloseable {
       return;
     }
     waiters.add(waiter);
-    changed = true;
-    notifyAll();
+    if (!changed) {
+      changed = true;
+      servers.driver().execute(this::tellEngine);
+    }
+  }
+
+  private synchronized void tellEngine() {
+    changed = false;
+    engine.want(wanted, tokens);
   }
 
   /**
@@ -205,8 +214,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   public synchronized void moveTo(String newAddress) {
     if (!newAddress.equals(address)) {
       address = config.toBuilder().address(newAddress).build().address(); // validates it
-      changed = true;
-      notifyAll();
+      servers.driver().execute(() -> engine.wantAddress(newAddress));
     }
   }
 
@@ -220,44 +228,21 @@ public final class AgentlessRegistration implements AutoCloseable {
     return state;
   }
 
-  private synchronized void onRecovery() {
-    recovered = true;
-    changed = true;
-    notifyAll();
+  /**
+   * Returns the engine of the registration or its reaper, for Paceline's other modules. Their types
+   * are not part of the API.
+   *
+   * @throws ClassCastException if neither has this type
+   */
+  public <T> T unwrap(Class<T> type) {
+    return type.cast(type.isInstance(engine) ? engine : reaper);
   }
 
-  private void run() {
-    Subscription recoveries = servers.onRecovery(this::onRecovery);
-    try (recoveries) {
-      while (takeWanted()) {
-        long now = servers.nanoTime();
-        long next = loop.tick(now);
-        report();
-        pauseUntil(next);
-      }
-    } catch (RuntimeException | Error e) {
-      log.error("stopped registering node {}: internal error", node(), e);
-      throw e;
-    }
-  }
-
-  private synchronized boolean takeWanted() {
-    changed = false;
-    loop.want(wanted);
-    tokens.forEach(loop::useToken);
-    loop.wantAddress(address);
-    if (recovered) {
-      recovered = false;
-      loop.onRecovery(servers.nanoTime());
-    }
-    return !closed;
-  }
-
+  /** Runs on the driver's thread, after each round of the engine. */
   private synchronized void report() {
-    boolean all = loop.hasNode() && wanted.values().stream().allMatch(loop::has);
-    state = State.of(all, Optional.ofNullable(loop.problem()), loop.incarnation());
+    state = State.of(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
     waiters.removeIf(this::settles);
-    if (loop.hasNode()) {
+    if (engine.hasNode()) {
       nodeRegistered.complete(null);
     }
   }
@@ -268,29 +253,15 @@ public final class AgentlessRegistration implements AutoCloseable {
       SharedThreads.complete(waiter.done(), true);
       return true;
     }
-    // After a change, the loop's refusal may be that of an earlier token.
+    // After a change, the engine's refusal may be that of an earlier token.
     Optional<ConsulException> refusal =
-        waiter.instance().filter(one -> !changed).flatMap(loop::refusal);
+        waiter.instance().filter(one -> !changed).flatMap(engine::refusal);
     refusal.ifPresent(reason -> SharedThreads.fail(waiter.done(), reason));
     return refusal.isPresent();
   }
 
   private boolean isDone(Waiter waiter) {
-    return waiter.instance().map(loop::has).orElseGet(() -> loop.hasNothingOf(waiter.id()));
-  }
-
-  private synchronized void pauseUntil(long next) {
-    try {
-      while (!changed && !closed) {
-        long nanos = next - servers.nanoTime();
-        if (nanos <= 0) {
-          return;
-        }
-        TimeUnit.NANOSECONDS.timedWait(this, nanos + 1_000_000); // never wake early
-      }
-    } catch (InterruptedException e) {
-      closed = true;
-    }
+    return waiter.instance().map(engine::has).orElseGet(() -> engine.hasNothingOf(waiter.id()));
   }
 
   /**
@@ -322,27 +293,25 @@ public final class AgentlessRegistration implements AutoCloseable {
       return false;
     }
     long end = servers.nanoTime() + LEAVE_MAX.toNanos();
-    CompletableFuture<Boolean> left = new CompletableFuture<>();
-    OwnedThreads.daemon(
-            "paceline-consul-leave", () -> left.completeAsync(this::tryLeave, Runnable::run))
-        .start();
-    boolean out = SharedThreads.completeAfter(LEAVE_MAX, left, false).join();
-    new Cancellation().sleep(Math.min(drain.toNanos(), end - servers.nanoTime()));
+    boolean out = removeNode();
+    try {
+      TimeUnit.NANOSECONDS.sleep(Math.min(drain.toNanos(), end - servers.nanoTime()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     return out;
   }
 
-  /** The loop's thread must have ended: it would write the node again. */
-  private boolean tryLeave() {
+  private boolean removeNode() {
     try {
-      thread.join(WRITE_MAX.toMillis());
-      loop.cancel();
-      thread.join();
-      loop.leave(LEAVE_REQUEST_MAX);
+      SharedThreads.failAfter(LEAVE_MAX, servers.submit(engine::leave)).join();
       return true;
-    } catch (ConsulException e) {
-      log.warn("could not deregister node {}; it stays in the catalog: {}", node(), e.getMessage());
-      return false;
-    } catch (InterruptedException e) {
+    } catch (CompletionException e) {
+      Throwable cause = Futures.unwrap(e);
+      String reason =
+          cause instanceof TimeoutException ? "no server responded in time" : cause.getMessage();
+      log.warn("could not deregister node {}; it stays in the catalog: {}", node(), reason);
+      servers.driver().execute(engine::close);
       return false;
     }
   }
@@ -361,7 +330,9 @@ public final class AgentlessRegistration implements AutoCloseable {
    * {@link #close} does nothing.
    */
   public void abort() {
-    stop();
+    if (stop()) {
+      servers.driver().execute(engine::close);
+    }
   }
 
   private boolean stop() {
@@ -373,8 +344,8 @@ public final class AgentlessRegistration implements AutoCloseable {
       closed = true;
       pending = List.copyOf(waiters);
       waiters.clear();
-      notifyAll();
     }
+    servers.driver().execute(reaper::close);
     nodeRegistered.completeExceptionally(new IllegalStateException("closed"));
     pending.forEach(
         waiter -> SharedThreads.fail(waiter.done(), new IllegalStateException("closed")));

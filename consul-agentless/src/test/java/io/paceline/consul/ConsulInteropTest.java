@@ -268,7 +268,10 @@ class ConsulInteropTest {
   void node_of_an_agent_is_left_alone() throws Exception {
     consul.put("{\"Node\":\"" + node() + "\",\"Address\":\"10.0.0.3\"}", "catalog", "register");
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
-      await().until(() -> registration.state().problem().orElse("").contains("another process"));
+      assertThat(registration.register(service("a")))
+          .failsWithin(Duration.ofMinutes(1))
+          .withThrowableThat()
+          .withMessageContaining("another process");
     }
     assertThat(consul.status(node(), liveness())).isEqualTo("none");
     assertThat(consul.get("catalog", "node", node()).isJsonObject()).as("after close").isTrue();

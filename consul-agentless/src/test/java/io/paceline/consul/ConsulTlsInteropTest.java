@@ -125,7 +125,7 @@ final class ConsulTlsInteropTest {
     try (ConsulServers servers =
         ConsulServers.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
       assertThat(servers.group().call(READ).body()).contains("srv1");
-      new ServerDiscovery(servers.group()).refresh();
+      servers.group().await(new ServerDiscovery(servers.group())::refresh);
       assertThat(servers.addresses())
           .as("what the catalog names is learnt")
           .contains(ConsulAddress.parse("https://127.0.0.1:" + port));

@@ -36,7 +36,7 @@ final class ServerDiscoveryInteropTest {
     // The catalog lists 127.0.0.1. "localhost" may also resolve to ::1, where no server listens.
     for (String configured : new String[] {"127.0.0.2:", "localhost:"}) {
       try (ConsulServers found = ConsulServers.of(ConsulConfig.of(configured + port))) {
-        new ServerDiscovery(found.group()).refresh();
+        found.group().await(new ServerDiscovery(found.group())::refresh);
         assertThat(found.addresses())
             .extracting(ConsulAddress::toString)
             .containsExactlyInAnyOrder("http://" + configured + port, "http://127.0.0.1:" + port);
@@ -49,7 +49,7 @@ final class ServerDiscoveryInteropTest {
     try (ScriptedServer proxy =
             new ScriptedServer(ScriptedServer.always(200, "[{\"Address\":\"127.0.0.9\"}]"));
         ConsulServers found = ConsulServers.of(ConsulConfig.of(proxy.address().toString()))) {
-      new ServerDiscovery(found.group()).refresh();
+      found.group().await(new ServerDiscovery(found.group())::refresh);
       assertThat(found.addresses()).containsExactly(proxy.address());
     }
   }

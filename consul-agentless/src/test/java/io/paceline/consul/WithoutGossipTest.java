@@ -65,13 +65,13 @@ final class WithoutGossipTest {
   public static final class Registering implements Executable {
     @Override
     public void execute() throws Exception {
-      FakeConsul consul = new FakeConsul(System::nanoTime);
+      BackgroundDriver driver = new BackgroundDriver();
       RegistrationConfig config =
           RegistrationConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
-      try (ConsulServers servers = new ConsulServers(consul.servers(1));
+      try (ConsulServers servers = new ConsulServers(driver.start());
           AgentlessRegistration registration = AgentlessRegistration.start(servers, config)) {
         registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);
-        assertThat(consul.services(config.node())).containsExactly("web");
+        assertThat(driver.get(() -> driver.consul.services(config.node()))).containsExactly("web");
       }
     }
   }
@@ -85,7 +85,7 @@ final class WithoutGossipTest {
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve)
         throws ClassNotFoundException {
-      if (name.startsWith("io.paceline.gossip.") || name.startsWith("io.netty.")) {
+      if (name.startsWith("io.paceline.gossip.")) {
         throw new ClassNotFoundException(name);
       }
       if (!name.startsWith("io.paceline.")) {

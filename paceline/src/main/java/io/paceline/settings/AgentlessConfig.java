@@ -4,19 +4,22 @@ import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
+import java.time.Duration;
 
 /**
  * How a member uses Consul's servers.
  *
  * @param shared the services that have instances in both catalogs
  * @param register whether the member registers its services, and reports dead peers
+ * @param sessionTtl of the session that shows that the member runs
  */
 public record AgentlessConfig(
     ConsulConfig servers,
     ConsulCatalogConfig reads,
     ServiceSource source,
     SharedServices shared,
-    boolean register) {
+    boolean register,
+    Duration sessionTtl) {
 
   /** Whether the member's catalog has Consul's services. A gateway then exports them. */
   public boolean showsConsul() {

@@ -6,6 +6,7 @@ import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.sync.RegistrySync;
@@ -30,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -357,7 +359,15 @@ public final class Resolver {
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
-            values.get(Settings.CONSUL_REGISTER).orElse(true)));
+            values.get(Settings.CONSUL_REGISTER).orElse(true),
+            values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl)));
+  }
+
+  /** The node's address is not known yet, but its configuration has the default and the limits. */
+  private Duration sessionTtl() {
+    RegistrationConfig.Builder node = RegistrationConfig.builder(name, "localhost");
+    values.get(Settings.CONSUL_SESSION_TTL).ifPresent(node::sessionTtl);
+    return node.build().sessionTtl();
   }
 
   private ConsulConfig.Builder consulServers() throws IOException {

@@ -423,6 +423,16 @@ public final class Settings {
           .details("The member then also marks the services of dead peers as critical in Consul.")
           .byDefault("true");
 
+  public static final Setting<Duration> CONSUL_SESSION_TTL =
+      consul(
+              "consul-session-ttl",
+              TIME,
+              "TTL of the session that shows Consul that this member runs")
+          .details(
+              "A killed member counts as failed after twice this time, unless gossip reports it"
+                  + " sooner. By default, Consul's servers accept no less than 10s.")
+          .byDefault("25s");
+
   public static final Setting<Boolean> CONSUL_LAN =
       add(
               "Consul",

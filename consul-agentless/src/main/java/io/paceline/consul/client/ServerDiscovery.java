@@ -1,16 +1,15 @@
 package io.paceline.consul.client;
 
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.ServiceNodeJson;
-import io.paceline.consul.status.ConsulException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * configured server. Configured servers are never removed.
  *
  * <p>With TLS, discovery requires {@link ConsulConfig#tlsServerName}, because a discovered address
- * cannot be verified otherwise. Runs on a dedicated daemon thread.
+ * cannot be verified otherwise. It runs on the thread of the servers' driver.
  */
 public final class ServerDiscovery implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerDiscovery.class);
@@ -31,95 +30,98 @@ public final class ServerDiscovery implements AutoCloseable {
   private static final int ADDRESSES_MAX = 64;
 
   private final ServerGroup servers;
-  private final Cancellation cancellation = new Cancellation();
+  private final Alarm nextRound;
+  private Pending<Done> round = Pending.done();
 
   /** Creates a discovery that runs only when {@link #refresh} is called. */
   public ServerDiscovery(ServerGroup servers) {
     this.servers = servers;
+    this.nextRound = new Alarm(servers.driver(), this::run);
   }
 
   /** Starts discovery. The caller closes the servers, after the discovery. */
   public static ServerDiscovery start(ServerGroup servers) {
     ServerDiscovery discovery = new ServerDiscovery(servers);
-    OwnedThreads.daemon("paceline-consul-discovery", discovery::run).start();
+    servers
+        .driver()
+        .execute(() -> discovery.nextRound.set(servers.random().nextLong(INTERVAL_NANOS / 12)));
     return discovery;
   }
 
   private void run() {
-    long wait = servers.random().nextLong(INTERVAL_NANOS / 12);
-    while (cancellation.sleep(wait)) {
-      try {
-        refresh();
-      } catch (ConsulException e) {
-        log.debug(
-            "could not discover Consul servers; keeping the current list: {}", e.getMessage());
-      } catch (RuntimeException | Error e) {
-        log.error("could not discover Consul servers; keeping the current list", e);
-      }
-      wait = INTERVAL_NANOS * 4 / 5 + servers.random().nextLong(INTERVAL_NANOS * 2 / 5);
-    }
+    round = Pending.done().then(start -> refresh());
+    round.onResult(
+        done -> scheduleRound(),
+        e -> {
+          log.debug(
+              "could not discover Consul servers; keeping the current list: {}", e.getMessage());
+          scheduleRound();
+        });
   }
 
-  /** Runs one round of discovery. A failed lookup changes nothing. */
-  public void refresh() throws ConsulException {
+  private void scheduleRound() {
+    nextRound.set(INTERVAL_NANOS * 4 / 5 + servers.random().nextLong(INTERVAL_NANOS * 2 / 5));
+  }
+
+  /** Runs one round of discovery, on the driver's thread. A failed lookup changes nothing. */
+  public Pending<Done> refresh() {
     ConsulAddress model = servers.config().servers().get(0);
     if (model.tls() && servers.config().tlsServerName().isEmpty()) {
-      return;
+      return Pending.done();
     }
     List<ConsulAddress> found = new ArrayList<>();
-    for (String host : hosts()) {
-      ConsulAddress server = ConsulAddress.of(model.tls(), host, model.port());
-      if (!found.contains(server) && found.size() < ADDRESSES_MAX && answers(server)) {
-        found.add(server);
-      }
-    }
-    servers.learn(found);
+    return hosts()
+        .map(
+            hosts ->
+                hosts.stream()
+                    .limit(ADDRESSES_MAX)
+                    .map(host -> ConsulAddress.of(model.tls(), host, model.port()))
+                    .toList())
+        .then(candidates -> Pending.forEach(candidates, server -> addIfItAnswers(server, found)))
+        .thenRun(() -> servers.learn(found));
   }
 
-  private List<String> hosts() throws ConsulException {
-    List<String> hosts = new ArrayList<>();
-    for (ConsulAddress server : servers.config().servers()) {
-      hosts.addAll(resolve(server.host()));
-    }
+  private Pending<Set<String>> hosts() {
+    Set<String> hosts = new LinkedHashSet<>();
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "catalog", "service", "consul")
             .with(ReadConsistency.STALE);
-    servers
-        .call(request, cancellation)
-        .asList(ServiceNodeJson.class)
-        .forEach(server -> hosts.add(server.address()));
-    return hosts;
+    return Pending.forEach(
+            servers.config().servers(),
+            server -> servers.driver().resolve(server.host()).map(hosts::addAll))
+        .then(resolved -> servers.send(request))
+        .map(
+            response -> {
+              response.asList(ServiceNodeJson.class).forEach(server -> hosts.add(server.address()));
+              return hosts;
+            });
   }
 
-  private static List<String> resolve(String host) {
-    List<String> addresses = new ArrayList<>();
-    try {
-      for (InetAddress address : InetAddress.getAllByName(host)) {
-        addresses.add(address.getHostAddress());
-      }
-    } catch (UnknownHostException e) {
-      log.debug("could not resolve host {}", host);
-    }
-    return addresses;
-  }
-
-  private boolean answers(ConsulAddress server) {
-    if (servers.addresses().contains(server)) {
-      return true; // its circuit breaker knows better
-    }
-    try {
-      ConsulRequest request = ConsulRequest.get(ANSWER_MAX, "status", "leader");
-      ConsulResponse unused = servers.at(server, request, cancellation);
-      return true;
-    } catch (ConsulException e) {
-      log.debug(
-          "could not reach Consul server {} over HTTP; ignoring it: {}", server, e.getMessage());
-      return false;
-    }
+  private Pending<Done> addIfItAnswers(ConsulAddress server, List<ConsulAddress> found) {
+    Pending<?> answer =
+        servers.addresses().contains(server)
+            ? Pending.done() // its circuit breaker knows better
+            : servers.sendTo(server, ConsulRequest.get(ANSWER_MAX, "status", "leader"));
+    return answer
+        .thenRun(() -> found.add(server))
+        .recover(
+            e -> {
+              log.debug(
+                  "could not reach Consul server {} over HTTP; ignoring it: {}",
+                  server,
+                  e.getMessage());
+              return Pending.done();
+            });
   }
 
   @Override
   public void close() {
-    cancellation.cancel();
+    servers
+        .driver()
+        .execute(
+            () -> {
+              nextRound.cancel();
+              round.cancel();
+            });
   }
 }

@@ -21,10 +21,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +54,9 @@ public final class ServerGroup implements AutoCloseable {
 
   private final AtomicBoolean outage = new AtomicBoolean();
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
+
+  private final Set<CompletableFuture<?>> submitted = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   private final LongAdder requests = new LongAdder();
   private volatile Optional<String> defaultAclPolicy = Optional.empty();
@@ -150,6 +157,44 @@ public final class ServerGroup implements AutoCloseable {
     } catch (ConsulException e) {
       throw noted(server, request, e);
     }
+  }
+
+  /**
+   * Starts work on the driver's thread, from any other thread. The future completes on the driver's
+   * thread, so chained code must not block. It fails as {@code CANCELLED} if this client is closed
+   * first. Cancelling it cancels the work.
+   */
+  public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    submitted.add(result);
+    result.whenComplete((value, failure) -> submitted.remove(result));
+    driver.execute(
+        () -> {
+          Pending<T> running = Pending.done().then(start -> work.get());
+          running.onResult(result::complete, result::completeExceptionally);
+          result.whenComplete((value, failure) -> driver.execute(running::cancel));
+        });
+    if (closed) {
+      failSubmitted();
+    }
+    return result;
+  }
+
+  /** Like {@link #submit}, but blocks until the work has ended. Never call it on the driver. */
+  public <T> T await(Supplier<Pending<T>> work) throws ConsulException {
+    try {
+      return submit(work).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ConsulException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  private void failSubmitted() {
+    submitted.forEach(
+        one -> one.completeExceptionally(new ConsulException(Kind.CANCELLED, "closed")));
   }
 
   /** Returns the driver that runs the engines of this client. */
@@ -395,6 +440,8 @@ public final class ServerGroup implements AutoCloseable {
   /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
   @Override
   public void close() {
+    closed = true;
     driver.close();
+    failSubmitted();
   }
 }

@@ -28,7 +28,7 @@ public abstract class RegistrationConfig {
         .prefix(NodeIdentity.DEFAULT_PREFIX)
         .cluster("")
         .nodeMeta(Map.of())
-        .sessionTtl(Duration.ofSeconds(30))
+        .sessionTtl(Duration.ofSeconds(25))
         .expectedProcesses(100)
         .skipLeaveOnInterrupt(false);
   }
@@ -102,15 +102,16 @@ public abstract class RegistrationConfig {
      */
     public abstract Builder prefix(String value);
 
-    /** The gossip cluster whose {@code DeadPeerReaper}s may change this node. Default: empty. */
+    /** The cluster whose processes may mark this node critical if it fails. Default: empty. */
     public abstract Builder cluster(String value);
 
     /** Node meta, at most 56 pairs. {@link #build} copies the map. */
     public abstract Builder nodeMeta(Map<String, String> value);
 
     /**
-     * How long this process may be silent. Servers require 10 s or more by default, and act after
-     * up to twice the TTL. Default: 30 s.
+     * The TTL of the session that shows that this process runs. Consul ends the session twice this
+     * time after its last renewal, and the process then counts as failed. Servers require 10 s or
+     * more by default. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
 

@@ -1,45 +1,82 @@
 package io.paceline.consul.reap;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.ConsulServers;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.TimeUnit;
+import io.paceline.consul.cluster.ClusterMember.Status;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.reap.PeerNodes.PeerRecord;
+import io.paceline.consul.reap.PeerNodes.SessionState;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.hash.RendezvousRank;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a Consul agent's {@code serfHealth} check with the gossip cluster's failure detector.
- * When a peer is declared dead, members with access to Consul mark its services critical, long
- * before its session expires. They remove its node later. Only the member itself can mark its
- * services healthy again.
+ * The engine that cleans up after processes which have stopped without removing their nodes from
+ * Consul (Consul: the leader's {@code reconcile}). Every registration runs one. It belongs to the
+ * thread of the servers' driver; only {@link #follow} and {@link #counts} are for other threads.
  *
- * <p>The members also keep comparing Consul's nodes with the membership. A node without a member
- * and without a session is treated in the same way, however it was left behind.
+ * <p>A node whose process may have stopped is an orphan. The reaper inspects it at the leader,
+ * marks it critical, and removes it ten minutes later, both by compare-and-set. It acts on either
+ * of two kinds of evidence:
  *
- * <p>Thread-safe; a dedicated thread does the work.
+ * <ol>
+ *   <li>Gossip has reported that the member has failed, has left or no longer uses Consul, and the
+ *       node has not been registered again since. This takes seconds: five members act in turn, 3 s
+ *       apart. A report of a failure counts only while the own gossip catalog is current.
+ *   <li>The node has no session. This needs no history, so it covers every other case: no gossip,
+ *       missed events, a mass failure, a member that this one never knew. A process that runs
+ *       outside this cluster, or is cut off from it, renews its session and is not touched.
+ * </ol>
+ *
+ * <p>A sweep finds the orphans of the second kind, with stale lists of the nodes and the sessions.
+ * The process of rank r sweeps every 30 s · (r + 1)². So each one sweeps eventually, but a cluster
+ * of any size sweeps less than twice in 30 s (ADR 88). The rank comes from the gossip membership. A
+ * process without peers in gossip takes it from the {@link SessionQueue}, which also starts a sweep
+ * as soon as a session ends.
  */
 public final class DeadPeerReaper implements AutoCloseable {
-
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
 
-  /** Further events are dropped; a sweep finds the nodes of these members. */
-  private static final int EVENTS_MAX = 100_000;
+  private static final int RANKS = 5;
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long MINUTE = 60 * SECOND;
+  private static final long SWEEP_INTERVAL = 30 * SECOND;
 
-  private final ServerGroup servers;
-  private final ReaperLoop loop;
-  private final Subscription membership;
-  private final Thread thread = OwnedThreads.daemon("paceline-consul-reaper", this::run);
+  /** How long a critical node stays in the catalog, on average. */
+  private static final long REMOVE_AFTER = 10 * MINUTE;
 
-  // guarded by this
-  private final Queue<ClusterMember> events = new ArrayDeque<>();
-  private boolean closed;
-  private Counts counts = new Counts(0, 0);
+  /** How long a token that may not read sessions keeps the reaper from looking for ended ones. */
+  private static final long BLIND_PAUSE = 5 * MINUTE;
+
+  /** Its interval is about a year; later ranks would overflow. */
+  private static final int SWEEP_RANK_MAX = 1_000;
+
+  /** Limits a reaper to ten inspections, and so to ten writes, per second. */
+  private static final long STEP_GAP = SECOND / 10;
+
+  /** Further orphans are found by a later sweep. */
+  private static final int ORPHANS_MAX = 10_000;
+
+  /** Short, because the leader may have failed with the member and an election takes seconds. */
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
 
   /**
    * The counters of a reaper.
@@ -49,74 +86,396 @@ public final class DeadPeerReaper implements AutoCloseable {
    */
   public record Counts(int markedCritical, int removed) {}
 
-  private DeadPeerReaper(ServerGroup servers, ReaperConfig config, Cluster cluster) {
-    this.servers = servers;
-    this.loop =
-        new ReaperLoop(
-            servers,
-            config,
-            cluster.localName(),
-            cluster.members(),
-            () -> cluster.catalog().snapshot().freshness().isCurrent(),
-            servers.nanoTime());
-    this.membership = cluster.listen(this::onMembership, SharedThreads.EXECUTOR);
+  /** What gossip has reported about the registration that a node has now. */
+  private enum Report {
+    FAILED,
+    LEFT,
+    /** Nothing, so the session decides. */
+    NONE
   }
 
-  /** Starts to follow the cluster's members. The caller closes the servers, after the reaper. */
-  public static DeadPeerReaper start(ConsulServers servers, ReaperConfig config, Cluster cluster) {
-    DeadPeerReaper reaper = new DeadPeerReaper(servers.unwrap(ServerGroup.class), config, cluster);
-    reaper.thread.start();
-    return reaper;
-  }
+  /** A node whose process may have stopped. */
+  private final class Orphan {
+    final String member;
+    final int rank;
+    final Backoff backoff = Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, servers.random());
+    Report report;
+    long inspectAt = now();
+    long version = -1; // of its node; negative until the node is read
+    long removeAt;
 
-  private synchronized void onMembership(ClusterMember event) {
-    if (!closed && events.size() < EVENTS_MAX) {
-      events.add(event);
-      notifyAll();
+    Orphan(String member, Report report, int rank) {
+      this.member = member;
+      this.report = report;
+      this.rank = rank;
+    }
+
+    long waitNanos() {
+      return Math.max(inspectAt - now(), report == Report.NONE ? pausedUntil - now() : 0);
+    }
+
+    /** False once the member has come back, which may happen during an inspection. */
+    boolean isOrphan() {
+      return equals(orphans.get(member));
     }
   }
 
-  /** The counters since the start. */
-  public synchronized Counts counts() {
+  private final ServerGroup servers;
+  private final RegistrationConfig own;
+  private final PeerNodes peers;
+  private final SessionQueue queue;
+  private final Alarm nextStep;
+  private final MassFailureGuard guard = new MassFailureGuard();
+  private final Map<String, ClusterMember> members = new TreeMap<>();
+  private final Map<String, Orphan> orphans = new TreeMap<>();
+
+  private String datacenter = "";
+  private BooleanSupplier gossipIsCurrent = () -> false;
+  private Subscription membership = () -> {};
+
+  private Pending<Done> step = Pending.done();
+  private long steppedAt;
+  private long sweptAt;
+  private long sweepWithin = Long.MAX_VALUE; // of sweptAt, whatever the rank
+  private long pausedUntil; // after a denial, which the next orphan would probably get too
+  private boolean denialLogged;
+  private boolean closed;
+  private volatile Counts counts = new Counts(0, 0);
+
+  /** Starts a reaper for the peers of this registration. It may be called on any thread. */
+  public DeadPeerReaper(ServerGroup servers, RegistrationConfig own) {
+    this.servers = servers;
+    this.own = own;
+    this.peers = new PeerNodes(servers, own);
+    this.queue = new SessionQueue(servers, peers, own.member(), this::onSessionEnded);
+    this.nextStep = new Alarm(servers.driver(), this::step);
+    servers.driver().execute(this::start);
+  }
+
+  /** The first sweep leaves time to join the cluster and to open the session. */
+  private void start() {
+    steppedAt = now() - STEP_GAP;
+    pausedUntil = now();
+    sweptAt = now() - servers.random().nextLong(SWEEP_INTERVAL * 2 / 3);
+    closed |= own.lanPoolNode().isPresent(); // in their LAN pool, the servers detect failures
+    scheduleStep();
+  }
+
+  /** Adds the reports of gossip. Members with access to this datacenter of Consul take turns. */
+  public void follow(Cluster cluster, String consulDatacenter) {
+    servers
+        .driver()
+        .execute(
+            () -> {
+              if (!closed) {
+                useGossip(
+                    consulDatacenter,
+                    cluster.members(),
+                    () -> cluster.catalog().snapshot().freshness().isCurrent());
+                membership = cluster.listen(this::onEvent, servers.driver());
+              }
+            });
+  }
+
+  void useGossip(String consulDatacenter, List<ClusterMember> known, BooleanSupplier isCurrent) {
+    datacenter = consulDatacenter;
+    gossipIsCurrent = isCurrent;
+    known.forEach(member -> members.put(member.name(), member));
+  }
+
+  /** Returns the counters since the start. */
+  public Counts counts() {
     return counts;
   }
 
-  private void run() {
-    try {
-      long next = servers.nanoTime();
-      while (takeEvents(next)) {
-        next = loop.tick(servers.nanoTime());
+  // Evidence.
+
+  void onEvent(ClusterMember member) {
+    String name = member.name();
+    ClusterMember before = members.put(name, member);
+    boolean stoppedUsingConsul =
+        before != null && before.hasAccessTo(datacenter) && !member.hasAccessTo(datacenter);
+    if (before != null && before.status() == member.status() && !stoppedUsingConsul) {
+      return;
+    }
+    switch (member.status()) {
+      case ALIVE -> {
+        guard.onReturn(name);
+        orphans.remove(name);
+        if (stoppedUsingConsul) {
+          onGone(name, Report.LEFT);
+        }
       }
-    } catch (RuntimeException | Error e) {
-      log.error("stopped removing the nodes of dead members from Consul: internal error", e);
-      throw e;
+      case FAILED -> {
+        guard.onDeath(now(), name);
+        onGone(name, Report.FAILED);
+      }
+      case LEFT -> onGone(name, Report.LEFT); // its deregistration may have failed
+      case REAPED -> members.remove(name);
+    }
+    if (!closed && !step.isOpen()) {
+      nextStep.setNoLaterThan(STEP_GAP); // a burst of events computes the rank once
     }
   }
 
-  /** Waits for events or the next deadline; returns whether to continue. */
-  private synchronized boolean takeEvents(long until) {
-    counts = new Counts(loop.marked(), loop.removed());
-    try {
-      while (events.isEmpty() && !closed && until - servers.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, until - servers.nanoTime() + 1_000_000);
+  private void onGone(String member, Report report) {
+    int rank = RendezvousRank.of(own.member(), member, writers());
+    if (rank < RANKS) {
+      adopt(new Orphan(member, report, rank));
+    }
+  }
+
+  private void adopt(Orphan orphan) {
+    if (!orphan.member.equals(own.member()) && orphans.size() < ORPHANS_MAX) {
+      orphans.put(orphan.member, orphan);
+    }
+  }
+
+  /** The first in the queue sweeps at once. Many processes without a session may have woken up. */
+  private void onSessionEnded() {
+    long delay = queue.position() == 0 ? 0 : servers.random().nextLong(5 * SECOND);
+    sweepWithin = Math.max(2 * SECOND, now() - sweptAt + delay);
+    scheduleStep();
+  }
+
+  /** The alive members that write to Consul. */
+  private List<String> writers() {
+    return members.keySet().stream().filter(this::maintainsItsNode).toList();
+  }
+
+  private boolean maintainsItsNode(String name) {
+    ClusterMember member = members.get(name);
+    return member != null && member.status() == Status.ALIVE && member.hasAccessTo(datacenter);
+  }
+
+  private boolean hasGossipPeers() {
+    return members.keySet().stream()
+        .anyMatch(name -> !name.equals(own.member()) && maintainsItsNode(name));
+  }
+
+  private int sweepRank() {
+    return hasGossipPeers()
+        ? RendezvousRank.of(own.member(), own.cluster(), writers())
+        : queue.position();
+  }
+
+  // Steps, one at a time: a sweep or an inspection.
+
+  private void scheduleStep() {
+    if (!closed && !step.isOpen()) {
+      long wait = sweepWaitNanos();
+      for (Orphan orphan : orphans.values()) {
+        wait = Math.min(wait, orphan.waitNanos());
       }
-    } catch (InterruptedException e) {
-      closed = true;
+      nextStep.set(Math.max(wait, steppedAt + STEP_GAP - now()));
     }
-    while (!events.isEmpty()) {
-      loop.onEvent(servers.nanoTime(), events.remove());
+  }
+
+  private long sweepWaitNanos() {
+    long turn = Math.min(sweepRank(), SWEEP_RANK_MAX) + 1L;
+    long interval = Math.min(SWEEP_INTERVAL * turn * turn, sweepWithin);
+    return Math.max(sweptAt + interval - now(), pausedUntil - now());
+  }
+
+  /** A member that has just failed waits neither for a sweep nor for its findings. */
+  private void step() {
+    steppedAt = now();
+    Optional<Orphan> due =
+        orphans.values().stream()
+            .filter(orphan -> orphan.waitNanos() <= 0)
+            .min(
+                Comparator.<Orphan, Report>comparing(orphan -> orphan.report)
+                    .thenComparingLong(orphan -> orphan.inspectAt - steppedAt));
+    if (sweepWaitNanos() <= 0 && due.filter(orphan -> orphan.report != Report.NONE).isEmpty()) {
+      step = sweep();
+      step.onResult(done -> scheduleStep(), this::onSweepFailure);
+    } else if (due.isPresent()) {
+      Orphan orphan = due.get();
+      step = inspect(orphan).thenRun(orphan.backoff::reset);
+      step.onResult(done -> scheduleStep(), e -> onFailure(orphan, e));
+    } else {
+      scheduleStep();
     }
-    return !closed;
+  }
+
+  private Pending<Done> sweep() {
+    sweptAt = now();
+    sweepWithin = Long.MAX_VALUE;
+    return peers
+        .list()
+        .then(
+            versions -> {
+              versions.keySet().removeIf(this::maintainsItsNode);
+              return versions.isEmpty() && hasGossipPeers()
+                  ? Pending.done().thenRun(queue::close)
+                  : peers.listHolders().then(holders -> onLists(versions, holders));
+            });
+  }
+
+  private Pending<Done> onLists(Map<String, Long> versions, List<String> holders) {
+    if (hasGossipPeers()) {
+      queue.close();
+    } else {
+      queue.lineUp(holders);
+    }
+    Set<String> running = Set.copyOf(holders);
+    int rank = Math.min(sweepRank(), RANKS - 1);
+    versions.forEach(
+        (member, version) -> {
+          Orphan known = orphans.get(member);
+          if (known == null && !running.contains(member)) {
+            adopt(new Orphan(member, Report.NONE, rank));
+          } else if (known != null && known.version != version) { // it has registered again
+            known.inspectAt = now() + Math.min(known.inspectAt - now(), SWEEP_INTERVAL / 2);
+          }
+        });
+    return Pending.done();
+  }
+
+  private void onSweepFailure(ConsulException e) {
+    log.debug("could not list the nodes in Consul; retrying later: {}", e.getMessage());
+    if (!hasGossipPeers() && !queue.isWatching()) { // nothing else would start a sweep soon
+      sweepWithin = SWEEP_INTERVAL / 3 + servers.random().nextLong(SWEEP_INTERVAL / 3);
+    }
+    scheduleStep();
+  }
+
+  private Pending<Done> inspect(Orphan orphan) {
+    if (orphan.report == Report.FAILED && guard.isTripped(now(), alive())) {
+      log.info(
+          "too many members failed at once, so the fault may be local; marking {} critical in"
+              + " Consul only if its session ends",
+          orphan.member);
+      orphan.report = Report.NONE;
+    }
+    return (orphan.report == Report.NONE ? hasSession(orphan) : Pending.of(false))
+        .then(
+            running ->
+                running ? Pending.of(Optional.<PeerRecord>empty()) : peers.read(orphan.member))
+        .then(record -> record.isPresent() ? decide(orphan, record.get()) : forget(orphan));
+  }
+
+  /** A later sweep finds the node again if its session ends. */
+  private Pending<Done> forget(Orphan orphan) {
+    orphans.remove(orphan.member, orphan);
+    return Pending.done();
+  }
+
+  private Pending<Boolean> hasSession(Orphan orphan) {
+    return peers
+        .sessionOf(orphan.member)
+        .map(
+            state -> {
+              if (state == SessionState.HIDDEN) {
+                pause(BLIND_PAUSE);
+                queue.close();
+                throw new ConsulException(Kind.DENIED, "ACLs hide the sessions of its node");
+              }
+              return state == SessionState.HELD;
+            });
+  }
+
+  private Pending<Done> decide(Orphan orphan, PeerRecord record) {
+    if (record.version() != orphan.version) {
+      onRegistration(orphan, record.version());
+      return Pending.done();
+    }
+    // While its own view is not current, this member may be the one that was cut off.
+    boolean doubtful = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
+    return (doubtful ? hasSession(orphan) : Pending.of(false))
+        .then(
+            running ->
+                running || !orphan.isOrphan()
+                    ? inspectAt(orphan, now() + 3 * SECOND)
+                    : repair(orphan, record));
+  }
+
+  /** Nothing is written at first sight: the member may refute, or be about to open its session. */
+  private void onRegistration(Orphan orphan, long version) {
+    if (orphan.version >= 0) {
+      orphan.report = Report.NONE; // the process has registered since, so it was running
+    }
+    orphan.version = version;
+    orphan.inspectAt =
+        now() + SECOND + 3 * SECOND * orphan.rank + servers.random().nextLong(SECOND);
+    long kept = REMOVE_AFTER * 3 / 4 + servers.random().nextLong(REMOVE_AFTER / 2);
+    orphan.removeAt = orphan.report == Report.LEFT ? now() : now() + kept + MINUTE * orphan.rank;
+  }
+
+  private Pending<Done> repair(Orphan orphan, PeerRecord record) {
+    if (!record.isCritical()) {
+      String reason =
+          orphan.report == Report.NONE ? "its session has ended" : "gossip: declared dead";
+      return peers
+          .turnCritical(record, reason)
+          .then(
+              written -> {
+                counts = new Counts(counts.markedCritical() + 1, counts.removed());
+                log.info(
+                    "{} is not an alive member; marked its services critical in Consul",
+                    orphan.member);
+                return inspectAt(orphan, orphan.removeAt);
+              });
+    }
+    if (now() - orphan.removeAt < 0) {
+      return inspectAt(orphan, orphan.removeAt);
+    }
+    return peers
+        .remove(record)
+        .then(
+            written -> {
+              counts = new Counts(counts.markedCritical(), counts.removed() + 1);
+              log.info("removed the node of {} from Consul", orphan.member);
+              return forget(orphan);
+            });
+  }
+
+  private static Pending<Done> inspectAt(Orphan orphan, long nanos) {
+    orphan.inspectAt = nanos;
+    return Pending.done();
+  }
+
+  private void onFailure(Orphan orphan, ConsulException e) {
+    boolean denied = e.kind() == Kind.DENIED;
+    orphan.inspectAt = now() + (denied ? SWEEP_INTERVAL : orphan.backoff.nextNanos());
+    if (denied) {
+      pause(SWEEP_INTERVAL);
+    }
+    if (denied && !denialLogged) {
+      denialLogged = true;
+      log.warn(
+          "could not reconcile the node of {}, which is not an alive member; retrying. The token"
+              + " needs node_prefix \"{}-\" { policy = \"write\" } and session_prefix \"{}-\" {"
+              + " policy = \"read\" }: {}",
+          orphan.member,
+          own.prefix(),
+          own.prefix(),
+          e.getMessage());
+    } else {
+      log.debug("could not reconcile the node of {}: {}", orphan.member, e.getMessage());
+    }
+    scheduleStep();
+  }
+
+  private void pause(long nanos) {
+    pausedUntil = now() + Math.max(nanos, pausedUntil - now());
+  }
+
+  private int alive() {
+    return (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
+  }
+
+  private long now() {
+    return servers.nanoTime();
   }
 
   /** Stops the reaper. Session expiry and other reapers still handle dead peers. */
   @Override
   public void close() {
+    closed = true;
     membership.close();
-    synchronized (this) {
-      closed = true;
-      events.clear();
-      notifyAll();
-    }
+    nextStep.cancel();
+    step.cancel();
+    queue.close();
   }
 }

@@ -96,6 +96,11 @@ record Drift(
         foreignChecks.stream().filter(check -> !checkIds.contains(check.checkId())).toList());
   }
 
+  /** Returns a copy that does not object to the liveness check. */
+  Drift withoutLiveness() {
+    return new Drift(nodeLost, false, services, checks, foreignServices, foreignChecks);
+  }
+
   /** For the log. The definition of a foreign check may hold secrets. */
   @Override
   public String toString() {

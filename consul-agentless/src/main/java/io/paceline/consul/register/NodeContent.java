@@ -2,6 +2,9 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ConsulDriver;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
@@ -22,18 +25,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The services and checks on this process's node: those that are wanted, those that the catalog
- * has, and the writes that remove the difference. Requests block; not thread-safe.
+ * has, and the writes that remove the difference.
  *
  * <p>Each service and each check is an item that fails alone. A failed item has its own backoff,
- * and is written again at once if it changes. Only a failure of the servers is thrown.
+ * and is written again at once if it changes. Only a failure of the servers fails the result.
  */
 final class NodeContent {
   private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
@@ -41,24 +43,21 @@ final class NodeContent {
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(30);
 
-  private interface Write {
-    void run() throws ConsulException;
-  }
-
   /**
    * A pending write.
    *
    * @param action what it does to which item, such as "register service web"
    * @param content differs if the request does; never logged, because it may hold a token
    */
-  private record Change(String action, Object content, Write write) {}
+  private record Change(String action, Object content, Supplier<Pending<Done>> write) {}
 
   private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
 
   private final OwnNode node;
   private final NodeWriter writer;
-  private final RandomGenerator random;
+  private final ConsulDriver driver;
 
+  private Map<String, ServiceInstance> registered = Map.of(); // as the application gave them
   private NodeEntries wanted = NodeEntries.EMPTY;
   private final Map<String, ConsulToken> tokens = new HashMap<>(); // kept until the removal
   private final Map<String, Failure> failures = new LinkedHashMap<>(); // by action
@@ -70,14 +69,27 @@ final class NodeContent {
   /** Also foreign services, and those whose write has failed: it may have been applied. */
   private final Set<String> present = new LinkedHashSet<>();
 
-  NodeContent(OwnNode node, NodeWriter writer, RandomGenerator random) {
+  NodeContent(OwnNode node, NodeWriter writer, ConsulDriver driver) {
     this.node = node;
     this.writer = writer;
-    this.random = random;
+    this.driver = driver;
   }
 
   void want(Collection<ServiceInstance> instances) {
-    wanted = node.entries(instances);
+    Map<String, ServiceInstance> byId = new LinkedHashMap<>();
+    instances.forEach(instance -> byId.put(instance.id(), instance));
+    if (!byId.equals(registered)) {
+      registered = byId;
+      wanted = node.entries(instances);
+    }
+  }
+
+  boolean isWanted(String id) {
+    return registered.containsKey(id);
+  }
+
+  boolean isWanted(ServiceInstance instance) {
+    return instance.equals(registered.get(instance.id()));
   }
 
   void useToken(String id, ConsulToken token) {
@@ -154,13 +166,14 @@ final class NodeContent {
         .filter(failure -> failure.content().equals(change.content()));
   }
 
-  private long waitNanos(long now, Change change) {
+  private long waitNanos(Change change) {
+    long now = driver.nanoTime();
     return failure(change).map(failure -> Math.max(0, failure.retryAt() - now)).orElse(0L);
   }
 
   /** The time until a write is due; {@link Long#MAX_VALUE} if there is none. */
-  long waitNanos(long now) {
-    return pending().stream().mapToLong(one -> waitNanos(now, one)).min().orElse(Long.MAX_VALUE);
+  long waitNanos() {
+    return pending().stream().mapToLong(this::waitNanos).min().orElse(Long.MAX_VALUE);
   }
 
   /** The services that can share a request, and so a Raft entry. */
@@ -174,75 +187,74 @@ final class NodeContent {
   // Writing.
 
   /** Writes the node and its liveness check, with a service if that works. */
-  void writeNode(long incarnation) throws ConsulException {
-    Optional<ServiceInstance> first =
-        batchable().stream().findFirst().filter(service -> nodeCheckWrites().isEmpty());
-    if (first.isPresent()) {
-      try {
-        present.add(first.get().id());
-        writer.writeNode(incarnation, withCatalogTags(List.of(first.get())).get(0));
-        onWritten(first.get());
-        return;
-      } catch (ConsulException e) {
-        requireItemsFault(e);
-      }
+  Pending<Done> writeNode(long incarnation) {
+    List<ServiceInstance> first =
+        nodeCheckWrites().isEmpty() ? batchable().stream().limit(1).toList() : List.of();
+    if (first.isEmpty()) {
+      return writer.writeNode(incarnation, null);
     }
-    writer.writeNode(incarnation, null);
+    present.add(first.get(0).id());
+    return withCatalogTags(first)
+        .then(tagged -> writer.writeNode(incarnation, tagged.get(0)))
+        .thenRun(() -> onWritten(first.get(0)))
+        .recover(e -> requireItemsFault(e).then(done -> writer.writeNode(incarnation, null)));
   }
 
   /** Makes the writes that are due. In this order, no service passes before its checks say so. */
-  void write(long now) throws ConsulException {
-    apply(now, serviceRemovals());
-    apply(now, nodeCheckWrites());
+  Pending<Done> write() {
+    return apply(serviceRemovals())
+        .then(done -> apply(nodeCheckWrites()))
+        .then(done -> writeBatch())
+        .then(done -> apply(serviceWrites()))
+        .then(done -> apply(checkRemovals()));
+  }
+
+  /** If an item spoils the batch, the single writes that follow find it. */
+  private Pending<Done> writeBatch() {
     List<ServiceInstance> batch = batchable();
-    if (batch.size() > 1) {
-      try {
-        write(batch, ConsulToken.NONE);
-      } catch (ConsulException e) {
-        requireItemsFault(e); // the single writes below find the item
-      }
-    }
-    apply(now, serviceWrites());
-    apply(now, checkRemovals());
+    return batch.size() > 1
+        ? write(batch, ConsulToken.NONE).recover(this::requireItemsFault)
+        : Pending.done();
   }
 
   /** Removes services of an earlier run. */
-  void remove(long now, List<String> leftovers) throws ConsulException {
+  Pending<Done> remove(List<String> leftovers) {
     present.addAll(leftovers);
-    apply(now, serviceRemovals());
+    return apply(serviceRemovals());
   }
 
-  private void apply(long now, List<Change> changes) throws ConsulException {
-    for (Change change : changes) {
-      if (waitNanos(now, change) == 0) {
-        try {
-          change.write().run();
-          failures.remove(change.action());
-        } catch (ConsulException e) {
-          requireItemsFault(e);
-          onFailure(now, change, e);
-        }
-      }
-    }
+  private Pending<Done> apply(List<Change> changes) {
+    return Pending.forEach(
+        changes, change -> waitNanos(change) > 0 ? Pending.done() : attempt(change));
+  }
+
+  private Pending<Done> attempt(Change change) {
+    return change
+        .write()
+        .get()
+        .thenRun(() -> failures.remove(change.action()))
+        .recover(e -> requireItemsFault(e).thenRun(() -> onFailure(change, e)));
   }
 
   /** Consul answers 500 both to an invalid item and without a leader. A read tells them apart. */
-  private void requireItemsFault(ConsulException e) throws ConsulException {
-    switch (e.kind()) {
-      case DENIED, REJECTED, CONFLICT -> {}
-      case SERVER_ERROR -> writer.readChecks(ReadConsistency.CONSISTENT);
-      default -> throw e;
-    }
+  private Pending<Done> requireItemsFault(ConsulException e) {
+    return switch (e.kind()) {
+      case DENIED, REJECTED, CONFLICT -> Pending.done();
+      case SERVER_ERROR -> writer.readChecks(ReadConsistency.CONSISTENT).map(read -> Done.DONE);
+      default -> Pending.failed(e);
+    };
   }
 
-  private void onFailure(long now, Change change, ConsulException e) {
+  private void onFailure(Change change, ConsulException e) {
     Failure last = failures.get(change.action());
     if (last == null || last.reason().kind() != e.kind()) {
       log.warn("could not {} in Consul; retrying: {}", change.action(), e.getMessage());
     }
     Backoff backoff =
-        last == null ? Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, random) : last.backoff();
-    long retryAt = now + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
+        last == null
+            ? Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, driver.random())
+            : last.backoff();
+    long retryAt = driver.nanoTime() + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
     failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
   }
 
@@ -258,44 +270,49 @@ final class NodeContent {
    * A service that has failed must not stay healthy in Consul because its token was deleted. It is
    * removed instead, for which the right to write the node is enough.
    */
-  private void writeOrWithdraw(ServiceInstance service, ConsulToken token) throws ConsulException {
-    try {
-      write(List.of(service), token);
-    } catch (ConsulException e) {
-      if (e.kind() == Kind.DENIED && isCritical(service) && maySeemHealthy(service.id())) {
-        removeService(service.id());
-      }
-      throw e;
-    }
+  private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
+    return write(List.of(service), token)
+        .recover(
+            e ->
+                e.kind() == Kind.DENIED && isCritical(service)
+                    ? withdraw(service.id()).then(done -> Pending.<Done>failed(e))
+                    : Pending.failed(e));
   }
 
-  /** Reads the node, because an earlier run may have written the service. */
-  private boolean maySeemHealthy(String id) throws ConsulException {
+  /** Reads the node if necessary, because an earlier run may have written the service. */
+  private Pending<Done> withdraw(String id) {
     ServiceInstance last = written.get(id);
-    return last == null
-        ? writer.readNode(ReadConsistency.CONSISTENT).services().containsKey(id)
-        : !isCritical(last);
+    Pending<Boolean> maySeemHealthy =
+        last == null
+            ? writer.readNode(ReadConsistency.CONSISTENT).map(n -> n.services().containsKey(id))
+            : Pending.of(!isCritical(last));
+    return maySeemHealthy.then(healthy -> healthy ? removeService(id) : Pending.done());
   }
 
   private static boolean isCritical(ServiceInstance service) {
     return service.health() == HealthStatus.CRITICAL;
   }
 
-  private void write(List<ServiceInstance> services, ConsulToken token) throws ConsulException {
+  private Pending<Done> write(List<ServiceInstance> services, ConsulToken token) {
     services.forEach(service -> present.add(service.id()));
-    writer.with(token).writeServices(withCatalogTags(services));
-    services.forEach(this::onWritten);
+    return withCatalogTags(services)
+        .then(writer.with(token)::writeServices)
+        .thenRun(() -> services.forEach(this::onWritten));
   }
 
   /**
    * With {@code EnableTagOverride} the catalog's tags stay, unless this process changes its own.
    */
-  private List<ServiceInstance> withCatalogTags(List<ServiceInstance> services)
-      throws ConsulException {
-    if (services.stream().noneMatch(ServiceInstance::enableTagOverride)) {
-      return services;
-    }
-    Map<String, ServiceJson> found = writer.readNode(ReadConsistency.CONSISTENT).services();
+  private Pending<List<ServiceInstance>> withCatalogTags(List<ServiceInstance> services) {
+    return services.stream().noneMatch(ServiceInstance::enableTagOverride)
+        ? Pending.of(services)
+        : writer
+            .readNode(ReadConsistency.CONSISTENT)
+            .map(stored -> withTagsOf(stored.services(), services));
+  }
+
+  private List<ServiceInstance> withTagsOf(
+      Map<String, ServiceJson> found, List<ServiceInstance> services) {
     List<ServiceInstance> result = new ArrayList<>();
     for (ServiceInstance service : services) {
       ServiceJson theirs = found.get(service.id());
@@ -325,44 +342,44 @@ final class NodeContent {
     node.checks(service).forEach(check -> checks.put(check.checkId(), check));
   }
 
-  private void write(CheckJson check) throws ConsulException {
-    writer.writeCheck(check);
-    checks.put(check.checkId(), check);
+  private Pending<Done> write(CheckJson check) {
+    return writer.writeCheck(check).thenRun(() -> checks.put(check.checkId(), check));
   }
 
-  private void removeService(String id) throws ConsulException {
-    writer.with(token(id)).removeService(id);
-    present.remove(id);
-    written.remove(id);
-    checks.values().removeIf(check -> check.serviceId().equals(id));
+  private Pending<Done> removeService(String id) {
+    return writer
+        .with(token(id))
+        .removeService(id)
+        .thenRun(
+            () -> {
+              present.remove(id);
+              written.remove(id);
+              checks.values().removeIf(check -> check.serviceId().equals(id));
+            });
   }
 
-  private void removeCheck(CheckJson check) throws ConsulException {
-    writer.with(token(check.serviceId())).removeCheck(check.checkId());
-    checks.remove(check.checkId());
+  private Pending<Done> removeCheck(CheckJson check) {
+    return writer
+        .with(token(check.serviceId()))
+        .removeCheck(check.checkId())
+        .thenRun(() -> checks.remove(check.checkId()));
   }
 
-  /** Removes everything from a node that stays. It tries each item, and throws the last failure. */
-  void removeAll(NodeWriter last) throws ConsulException {
-    List<Write> removals = new ArrayList<>();
+  /** Removes everything from a node that stays. A denial fails it after all items were tried. */
+  Pending<Done> removeAll(NodeWriter last) {
+    List<Supplier<Pending<Done>>> removals = new ArrayList<>();
     present.forEach(id -> removals.add(() -> last.with(token(id)).removeService(id)));
     checks.values().stream()
         .filter(CheckJson::isOfNode)
         .forEach(check -> removals.add(() -> last.removeCheck(check.checkId())));
-    ConsulException denied = null;
-    for (Write removal : removals) {
-      try {
-        removal.run();
-      } catch (ConsulException e) {
-        if (e.kind() != Kind.DENIED) {
-          throw e;
-        }
-        denied = e;
-      }
-    }
-    if (denied != null) {
-      throw denied;
-    }
+    List<ConsulException> denials = new ArrayList<>();
+    Pending.Step<ConsulException, Pending<Done>> skipDenied =
+        e ->
+            e.kind() == Kind.DENIED
+                ? Pending.done().thenRun(() -> denials.add(e))
+                : Pending.failed(e);
+    return Pending.forEach(removals, removal -> removal.get().recover(skipDenied))
+        .then(done -> denials.isEmpty() ? Pending.done() : Pending.failed(denials.get(0)));
   }
 
   /** Replaces the backoffs of the failed writes. */
@@ -374,16 +391,23 @@ final class NodeContent {
   // Comparing.
 
   /** Reads the node, and compares it with what was written. */
-  Drift drift(long incarnation, ReadConsistency consistency) throws ConsulException {
-    Drift all =
-        Drift.between(
-            node,
-            incarnation,
-            written.values(),
-            checks.values(),
-            writer.readNode(consistency),
-            writer.readChecks(consistency));
-    return all.withoutForeign(wanted.services().keySet(), wantedCheckIds());
+  Pending<Drift> drift(long incarnation, ReadConsistency consistency) {
+    return writer
+        .readNode(consistency)
+        .then(
+            stored ->
+                writer
+                    .readChecks(consistency)
+                    .map(
+                        found ->
+                            Drift.between(
+                                node,
+                                incarnation,
+                                written.values(),
+                                checks.values(),
+                                stored,
+                                found)))
+        .map(all -> all.withoutForeign(wanted.services().keySet(), wantedCheckIds()));
   }
 
   /** Makes the writes pending that undo the drift. */
@@ -422,10 +446,9 @@ final class NodeContent {
         .filter(reason -> reason.kind() != Kind.SERVER_ERROR);
   }
 
-  @Nullable String problem() {
+  Optional<String> problem() {
     return failures.entrySet().stream()
         .findFirst()
-        .map(one -> "could not " + one.getKey() + ": " + one.getValue().reason().getMessage())
-        .orElse(null);
+        .map(one -> "could not " + one.getKey() + ": " + one.getValue().reason().getMessage());
   }
 }

@@ -32,7 +32,7 @@ public final class OwnNode {
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
   private String address;
-  private boolean foundPassing;
+  private boolean passing;
 
   /**
    * @param knowsField whether the servers know a field of {@link #DROPPABLE}
@@ -90,12 +90,12 @@ public final class OwnNode {
   }
 
   /** A liveness that is passing stays so: a critical one would end the sessions of applications. */
-  void onClaimed(boolean livenessPassing) {
-    foundPassing = livenessPassing;
+  void setPassing(boolean livenessPassing) {
+    passing = livenessPassing;
   }
 
-  boolean wasFoundPassing() {
-    return foundPassing;
+  boolean isPassing() {
+    return passing;
   }
 
   Map<String, String> meta(long incarnation) {
@@ -162,15 +162,15 @@ public final class OwnNode {
   }
 
   /**
-   * With a session, a new check is critical until the server sees the session. Without one, this
-   * process sets the status.
+   * A new check is critical until the session exists. Then the servers turn it passing, or this
+   * process does if they are too old for that.
    */
   private CheckJson liveness() {
     return CheckJson.forServers(
         name(),
         livenessId(),
         "liveness of " + config.member(),
-        isSessionBacked() && !foundPassing ? HealthStatus.CRITICAL : HealthStatus.PASSING,
+        passing ? HealthStatus.PASSING : HealthStatus.CRITICAL,
         isSessionBacked() ? sessionName() : null);
   }
 
@@ -182,6 +182,14 @@ public final class OwnNode {
                 check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
   }
 
+  /** Whether the liveness check passes although no session backs it, as it does on old servers. */
+  boolean isPassingByOwnWord(List<CheckJson> found) {
+    return !isLivenessLost(found)
+        && found.stream()
+            .noneMatch(
+                check -> check.checkId().equals(livenessId()) && "session".equals(check.type()));
+  }
+
   SessionJson.Create session() {
     return new SessionJson.Create(
         name(),
@@ -189,8 +197,8 @@ public final class OwnNode {
         config.sessionTtl().toMillis() + "ms",
         /* behavior= */ "delete",
         /* lockDelay= */ "0s",
-        isSessionBacked() ? List.of(livenessId()) : List.of(),
-        List.of()); // else: serfHealth, which this node does not have
+        /* nodeChecks= */ List.of(),
+        /* checks= */ List.of()); // else: serfHealth, which this node does not have
   }
 
   public ServiceJson service(ServiceInstance instance) {

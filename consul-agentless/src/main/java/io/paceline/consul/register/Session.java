@@ -1,7 +1,9 @@
 package io.paceline.consul.register;
 
-import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.Pending.Done;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.ConsulJson;
@@ -10,13 +12,14 @@ import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The session behind this process's liveness. Renewals stay in the leader's memory and cost no raft
- * entry. Requests block; time is a parameter; not thread-safe.
+ * The session behind this process's liveness. It renews itself on its own timer, so a slow write
+ * cannot delay that. Renewals stay in the leader's memory and cost no Raft entry.
  */
 final class Session {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
@@ -26,127 +29,136 @@ final class Session {
   private final ServerGroup servers;
   private final OwnNode node;
   private final long ttlNanos;
-  private final Cancellation cancellation;
-
+  private final Runnable onEnded;
+  private final Alarm nextRenewal;
   private final Backoff backoff = Backoff.withoutJitter(RETRY_FIRST, RETRY_LONGEST);
+
   private @Nullable String id;
   private long renewedAt;
-  private long renewAt;
+  private Pending<?> renewal = Pending.done();
 
-  Session(ServerGroup servers, OwnNode node, Duration ttl, Cancellation cancellation) {
+  /** The listener is called when a renewal shows that Consul has ended the session. */
+  Session(ServerGroup servers, OwnNode node, Duration ttl, Runnable onEnded) {
     this.servers = servers;
     this.node = node;
     this.ttlNanos = ttl.toNanos();
-    this.cancellation = cancellation;
-  }
-
-  boolean isHeld() {
-    return id != null;
-  }
-
-  long renewAt() {
-    return renewAt;
-  }
-
-  /** The time since the servers last confirmed the session. */
-  long renewalAge(long nowNanos) {
-    return nowNanos - renewedAt;
+    this.onEnded = onEnded;
+    this.nextRenewal = new Alarm(servers.driver(), this::renewHeld);
   }
 
   /**
    * Reuses the session of an earlier run, or creates one. With two sessions, the expiry of the old
-   * one would turn the liveness check critical.
+   * one would turn the liveness check critical. The result is whether the session is new.
    */
-  void open(long nowNanos) throws ConsulException {
-    String found = find();
-    id = found != null && renew(found) ? found : create();
-    onRenewed(nowNanos);
+  Pending<Boolean> open() {
+    forget();
+    return find()
+        .then(
+            found ->
+                (found.isPresent() ? reuse(found.get()) : create())
+                    .map(
+                        opened -> {
+                          id = opened;
+                          onRenewed();
+                          return !found.equals(Optional.of(opened));
+                        }));
   }
 
-  /** Ends it, even that of an earlier run; used when it no longer keeps the liveness passing. */
-  void destroy() throws ConsulException {
-    String found = id != null ? id : find();
-    id = null;
-    if (found != null) {
-      servers.call(put("{}", "session", "destroy", found), cancellation);
-    }
+  /** Ends the session. It is used when the session no longer keeps the liveness passing. */
+  Pending<Done> destroy() {
+    String held = id;
+    forget();
+    return held == null
+        ? Pending.done()
+        : servers.send(put("{}", "session", "destroy", held)).thenRun(() -> {});
   }
 
+  /** Stops renewing the session. */
   void forget() {
     id = null;
+    nextRenewal.cancel();
+    renewal.cancel();
   }
 
-  private @Nullable String find() throws ConsulException {
+  /** Asks the leader for the ID of the node's session, which an earlier run may have created. */
+  Pending<Optional<String>> find() {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
             .with(ReadConsistency.CONSISTENT);
-    for (SessionJson session : servers.call(request, cancellation).asList(SessionJson.class)) {
-      if (session.name().equals(node.sessionName())) {
-        return session.id();
-      }
-    }
-    return null;
+    return servers
+        .send(request)
+        .map(
+            response ->
+                response.asList(SessionJson.class).stream()
+                    .filter(session -> session.name().equals(node.sessionName()))
+                    .map(SessionJson::id)
+                    .findFirst());
   }
 
-  private String create() throws ConsulException {
-    ConsulRequest create = put(ConsulJson.write(node.session()), "session", "create");
-    String created = servers.call(create, cancellation).as(SessionJson.class).id();
-    if (created.isEmpty()) {
-      throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
-    }
-    log.debug("session {} keeps node {} alive", created, node.name());
-    return created;
+  private Pending<String> reuse(String found) {
+    return renew(found).then(valid -> valid ? Pending.of(found) : create());
   }
 
-  /** Renews the session if due, and detects its invalidation. */
-  void renewIfDue(long nowNanos) {
-    String held = id;
-    if (held == null || nowNanos - renewAt < 0) {
-      return;
-    }
-    try {
-      if (renew(held)) {
-        onRenewed(nowNanos);
-      } else {
-        log.info("Consul has ended the session of node {}; creating a new one", node.name());
-        id = null;
-      }
-    } catch (ConsulException e) {
-      onFailure(nowNanos, e);
-    }
+  private Pending<String> create() {
+    return servers
+        .send(put(ConsulJson.write(node.session()), "session", "create"))
+        .map(
+            response -> {
+              String created = response.as(SessionJson.class).id();
+              if (created.isEmpty()) {
+                throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
+              }
+              log.debug("session {} keeps node {} alive", created, node.name());
+              return created;
+            });
   }
 
-  private boolean renew(String held) throws ConsulException {
-    try {
-      servers.call(put("", "session", "renew", held), cancellation);
-      return true;
-    } catch (ConsulException e) {
-      if (e.kind() == Kind.NOT_FOUND) {
-        return false;
-      }
-      throw e;
-    }
+  /** The result is whether the session still exists. */
+  private Pending<Boolean> renew(String session) {
+    return servers
+        .send(put("", "session", "renew", session))
+        .map(response -> true)
+        .recover(e -> e.kind() == Kind.NOT_FOUND ? Pending.of(false) : Pending.failed(e));
   }
 
   private ConsulRequest put(String body, String... segments) {
     return ConsulRequest.put(servers.requestDeadline(), body, segments);
   }
 
-  private void onRenewed(long nowNanos) {
+  private void renewHeld() {
+    if (id != null) {
+      Pending<Boolean> valid = renew(id);
+      renewal = valid;
+      valid.onResult(this::onRenewal, this::onFailure);
+    }
+  }
+
+  private void onRenewal(boolean valid) {
+    if (valid) {
+      onRenewed();
+    } else {
+      log.info("Consul has ended the session of node {}; creating a new one", node.name());
+      forget();
+      onEnded.run();
+    }
+  }
+
+  /** Consul ends a session after twice its TTL, so three renewals in a row may fail. */
+  private void onRenewed() {
     backoff.reset();
-    renewedAt = nowNanos;
-    long third = ttlNanos / 3;
-    renewAt = nowNanos + third - third / 10 + servers.random().nextLong(third / 5 + 1);
+    renewedAt = servers.nanoTime();
+    long interval = ttlNanos * 2 / 5;
+    nextRenewal.set(interval - interval / 10 + servers.random().nextLong(interval / 5 + 1));
   }
 
   /**
    * A session survives a server outage, because a new leader restarts its TTL. Renewal is retried,
    * quickly at first, until a server reports the session invalid.
    */
-  private void onFailure(long nowNanos, ConsulException e) {
+  private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
-    boolean patient = renewalAge(nowNanos) > ttlNanos;
+    boolean patient = servers.nanoTime() - renewedAt > 2 * ttlNanos;
     long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
-    renewAt = nowNanos + (patient ? servers.random().nextLong(ttlNanos + 1) : retry);
+    nextRenewal.set(patient ? servers.random().nextLong(ttlNanos + 1) : retry);
   }
 }

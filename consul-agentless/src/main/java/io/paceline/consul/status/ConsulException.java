@@ -4,7 +4,7 @@ package io.paceline.consul.status;
  * A failed request to Consul. Whether the server changed anything is unknown for {@link
  * Kind#UNREACHABLE} and {@link Kind#SERVER_ERROR}; for the other kinds it did not.
  *
- * <p>No public method throws it. Callers see it as the cause of a failed future.
+ * <p>Callers see it as the cause of a failed future, or when they wait for a registration.
  */
 public final class ConsulException extends Exception {
   private static final long serialVersionUID = 1L;

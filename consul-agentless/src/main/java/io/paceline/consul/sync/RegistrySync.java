@@ -11,12 +11,12 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.merge.Tasks;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
@@ -29,8 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,33 +38,42 @@ import org.slf4j.LoggerFactory;
  * Keeps the services of the local registry registered in Consul, as the anti-entropy of Consul's
  * agent does.
  *
- * <p>Thread-safe; a dedicated thread does the work.
+ * <p>Thread-safe; the work is done on the thread of the servers' driver.
  */
 public final class RegistrySync implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrySync.class);
 
+  private final ServerGroup servers;
   private final Cluster cluster;
   private final AgentlessRegistration registration;
   private final Optional<ConsulSource> catalog;
   private final OwnNode node;
-  private final ExecutorService loop =
-      Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-sync"));
-  private final CoalescedTask update =
-      new CoalescedTask("the sync with Consul", () -> this.update.call(this::reconcile), loop);
+  private final CoalescedTask update;
   private final Subscription watch;
 
-  // owned by the loop
+  private volatile boolean closed;
+
+  // owned by the driver's thread
   private long reconciledVersion; // of the gossip catalog
   private Map<String, ServiceInstance> registered = Map.of();
   private Set<String> omitted = Set.of(); // because another ID differs only in case
 
   private RegistrySync(
-      Cluster cluster, AgentlessRegistration registration, Optional<ServiceCatalog> catalog) {
+      ServerGroup servers,
+      Cluster cluster,
+      AgentlessRegistration registration,
+      Optional<ServiceCatalog> catalog) {
+    this.servers = servers;
     this.cluster = cluster;
     this.registration = registration;
     this.catalog = catalog.map(ConsulSource::of);
     this.node = new OwnNode(registration.config(), field -> true);
-    this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), loop);
+    this.update = new CoalescedTask("the sync with Consul", this::update, servers.driver());
+    this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), servers.driver());
+  }
+
+  private void update() {
+    update.call(this::reconcile);
   }
 
   /**
@@ -76,8 +83,11 @@ public final class RegistrySync implements AutoCloseable {
    *     appears there when Consul has accepted it
    */
   public static RegistrySync start(
-      Cluster cluster, AgentlessRegistration registration, Optional<ServiceCatalog> catalog) {
-    RegistrySync sync = new RegistrySync(cluster, registration, catalog);
+      ServerGroup servers,
+      Cluster cluster,
+      AgentlessRegistration registration,
+      Optional<ServiceCatalog> catalog) {
+    RegistrySync sync = new RegistrySync(servers, cluster, registration, catalog);
     sync.catalog.ifPresent(shown -> shown.awaitOverlay(sync::caughtUp));
     return sync;
   }
@@ -105,13 +115,46 @@ public final class RegistrySync implements AutoCloseable {
   /** Completes when the catalog shows what the local registry had published before the call. */
   CompletableFuture<Void> caughtUp() {
     long wanted = cluster.catalog().snapshot().version();
-    return Tasks.runUnlessClosed(
-        loop,
-        () -> {
-          if (reconciledVersion < wanted) {
-            update.call(this::reconcile);
-          }
-        });
+    return servers
+        .submit(
+            () -> {
+              if (reconciledVersion < wanted) {
+                update();
+              }
+              return Pending.done();
+            })
+        .handle((done, stopped) -> null);
+  }
+
+  /**
+   * Waits for Consul's verdict on a local instance, as the registry had published it before the
+   * call.
+   *
+   * @return fails with {@link ConsulException} if the servers refuse the instance, and with {@link
+   *     IllegalStateException} if the instance is not written to Consul
+   */
+  public CompletableFuture<Void> accepted(String id) {
+    return caughtUp()
+        .thenCompose(reconciled -> servers.submit(() -> Pending.of(verdictOn(id))))
+        .thenCompose(verdict -> verdict);
+  }
+
+  private CompletableFuture<Void> verdictOn(String id) {
+    ServiceInstance instance = registered.get(id);
+    if (instance == null) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("instance " + id + " is not registered for Consul"));
+    }
+    // A registration also completes when a newer state of the instance supersedes it.
+    return registration
+        .register(instance, ConsulToken.ofService(cluster.registry(), id))
+        .thenCompose(
+            done ->
+                registration
+                        .registrations()
+                        .contains(instance.toBuilder().node(registration.node()).build())
+                    ? Futures.DONE
+                    : accepted(id));
   }
 
   /**
@@ -227,9 +270,7 @@ public final class RegistrySync implements AutoCloseable {
 
   private void logFailure(ServiceInstance instance, @Nullable Throwable failure) {
     // The registration logs what the servers refuse.
-    if (failure != null
-        && !(Futures.unwrap(failure) instanceof ConsulException)
-        && !loop.isShutdown()) {
+    if (failure != null && !(Futures.unwrap(failure) instanceof ConsulException) && !closed) {
       log.warn("could not register service {} in Consul: {}", instance.id(), failure.toString());
     }
   }
@@ -237,10 +278,9 @@ public final class RegistrySync implements AutoCloseable {
   /** Stops syncing. Existing registrations are kept. */
   @Override
   public void close() {
+    closed = true;
     watch.close();
     update.close();
-    CompletableFuture<Void> unused =
-        Tasks.runUnlessClosed(loop, () -> catalog.ifPresent(shown -> shown.overlay(null)));
-    loop.shutdown();
+    servers.driver().execute(() -> catalog.ifPresent(shown -> shown.overlay(null)));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.consul.proxy.ForwardedRequest;
-import io.paceline.consul.reap.ReaperConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -24,7 +23,6 @@ final class ConfigBuildersTest {
         "blockingQueryWait (PT1H)",
         ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
     rejects("idle (PT0S)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
-    rejects("reapAfter (PT0S)", ReaperConfig.builder("dc1").reapAfter(Duration.ZERO)::build);
     rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
   }
@@ -40,15 +38,6 @@ final class ConfigBuildersTest {
     assertThat(config.connectTimeout()).hasSeconds(3);
     assertThat(config.requestTimeout()).hasSeconds(4);
     assertThat(config.blockingQueryWait()).hasSeconds(5);
-  }
-
-  @Test
-  void reaper_takes_prefix_and_cluster_from_a_registration() {
-    RegistrationConfig member =
-        RegistrationConfig.builder("a", "10.0.0.1").prefix("p").cluster("blue").build();
-    ReaperConfig config = ReaperConfig.builder("dc1").peersOf(member).build().toBuilder().build();
-    assertThat(config.prefix()).isEqualTo("p");
-    assertThat(config.cluster()).isEqualTo("blue");
   }
 
   private static void rejects(String message, ThrowingCallable call) {

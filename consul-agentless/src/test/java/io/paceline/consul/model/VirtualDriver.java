@@ -54,6 +54,9 @@ public final class VirtualDriver implements ConsulDriver {
   /** The time that a request needs to reach a server, and a response to return. */
   public Duration latency = Duration.ofMillis(1);
 
+  /** The addresses of servers that this process's requests do not reach, so they time out. */
+  public final Set<String> silentServers = new LinkedHashSet<>();
+
   private final ConsulModel consul;
   private final ConsulConfig config;
   private final RandomGenerator random;
@@ -208,6 +211,9 @@ public final class VirtualDriver implements ConsulDriver {
 
     /** A request that is on its way arrives even if its sender has given up meanwhile. */
     private void arrive() {
+      if (silentServers.contains(address.host())) {
+        return;
+      }
       Optional<ModelServer> server =
           consul.servers().stream().filter(one -> one.address().equals(address.host())).findFirst();
       if (server.isEmpty()) {

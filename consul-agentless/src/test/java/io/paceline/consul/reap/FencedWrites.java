@@ -1,24 +1,27 @@
 package io.paceline.consul.reap;
 
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.status.ConsulException;
-import java.util.Objects;
 
 /** A reaper's writes to a peer's node as it was read once, for tests with a real server. */
 public final class FencedWrites {
   private final ServerGroup servers;
+  private final PeerNodes peers;
   private final PeerRecord record;
 
   public FencedWrites(ServerGroup servers, String member) throws ConsulException {
     this.servers = servers;
-    this.record = Objects.requireNonNull(PeerRecord.read(servers, ReaperConfig.of("dc1"), member));
+    this.peers = new PeerNodes(servers, RegistrationConfig.of("reaper", "10.0.0.1"));
+    this.record = servers.await(() -> peers.read(member)).orElseThrow();
   }
 
   public void turnCritical() throws ConsulException {
-    record.turnCritical(servers);
+    servers.await(() -> peers.turnCritical(record, "declared dead"));
   }
 
   public void remove() throws ConsulException {
-    record.remove(servers);
+    servers.await(() -> peers.remove(record));
   }
 }

@@ -212,7 +212,7 @@ public final class Agent implements AutoCloseable {
   private PassThrough passThrough(ConsulIntegration consul, Checked checked) {
     AgentlessConfig config = checked.member.consul().orElseThrow();
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
-    sessionNode.ifPresent(own -> consul.nodeRegistered().thenRun(LoggedTask.of(own::onRegistered)));
+    sessionNode.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
     boolean catalogWrites = config.showsConsul();
     PassThrough passThrough =
         parts.add(

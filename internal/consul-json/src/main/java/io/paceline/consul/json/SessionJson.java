@@ -4,7 +4,8 @@ import com.google.gson.annotations.SerializedName;
 import java.util.List;
 
 /** A session in a response below {@code /v1/session/}, as far as Paceline reads it. */
-public record SessionJson(@SerializedName("ID") String id, String name, String node) {
+public record SessionJson(
+    @SerializedName("ID") String id, String name, String node, long createIndex) {
   /**
    * The body of {@code PUT /v1/session/create}.
    *

@@ -8,7 +8,6 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.reap.ReaperConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;
@@ -80,6 +79,6 @@ public final class ConsulMembers {
     registered.add(
         registration.register(ServiceInstance.builder("web").id(node.name()).port(80).build()));
 
-    DeadPeerReaper.start(own, ReaperConfig.of("dc1"), GossipCluster.of(node));
+    registration.unwrap(DeadPeerReaper.class).follow(GossipCluster.of(node), "dc1");
   }
 }

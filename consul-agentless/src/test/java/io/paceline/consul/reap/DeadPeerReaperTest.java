@@ -4,99 +4,122 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.FakeConsul;
 import io.paceline.consul.FakeMember;
-import io.paceline.consul.ManualClock;
+import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.mapping.NodeIdentity;
-import io.paceline.consul.register.RegistrationLoop;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.register.Registration;
 import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongUnaryOperator;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ten members and their reapers against a server in memory, in virtual time. */
-final class ReaperLoopTest {
+/**
+ * Ten members and their reapers against the model of Consul, in virtual time. The servers are older
+ * than 1.21, so the end of a session changes no check.
+ */
+final class DeadPeerReaperTest {
   private static final int MEMBERS = 10;
-  private static final ReaperConfig CONFIG = ReaperConfig.of("dc1");
 
-  private final ManualClock clock = new ManualClock();
-  private final FakeConsul consul = new FakeConsul(clock);
-  private final Map<String, RegistrationLoop> registrations = new LinkedHashMap<>();
-  private final Map<String, ReaperLoop> reapers = new LinkedHashMap<>();
-  private final List<String> silent = new ArrayList<>();
-
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final Map<String, VirtualDriver> drivers = new LinkedHashMap<>();
+  private final Map<String, DeadPeerReaper> reapers = new LinkedHashMap<>();
   private final List<ClusterMember> members = new ArrayList<>();
   private boolean gossipIsCurrent = true;
 
-  /** The servers are older than 1.20: the end of a session changes no check. */
-  ReaperLoopTest() {
-    consul.knowsSessionChecks = false;
+  /** The members register one after the other, so m0 has the oldest session. */
+  DeadPeerReaperTest() {
     for (int i = 0; i < MEMBERS; i++) {
       members.add(member("m" + i, Status.ALIVE));
+      register("m" + i);
+      run(Duration.ofMillis(100));
     }
-    for (ClusterMember member : members) {
-      String name = member.name();
-      RegistrationLoop registration =
-          new RegistrationLoop(
-              consul.servers(name.hashCode()),
-              RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build(),
-              clock.getAsLong());
-      registration.want(
-          Map.of("a", ServiceInstance.builder("web").port(0).id("a").node("n").build()));
-      registrations.put(name, registration);
-      reapers.put(name, reaper(name, members));
-    }
-    run(Duration.ofSeconds(2));
+    drivers.keySet().forEach(name -> reapers.put(name, reaper(name)));
+    run(Duration.ofSeconds(1));
   }
 
-  private ReaperLoop reaper(String name, List<ClusterMember> known) {
-    return new ReaperLoop(
-        consul.servers(name.hashCode()),
-        CONFIG,
-        name,
-        known,
-        () -> gossipIsCurrent,
-        clock.getAsLong());
+  private static RegistrationConfig config(String name) {
+    return RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build();
+  }
+
+  /** Starts a process. An earlier one of this name is killed. */
+  private VirtualDriver start(String name) {
+    VirtualDriver driver = new VirtualDriver(consul, name.hashCode() + consul.time().now());
+    Optional.ofNullable(drivers.put(name, driver)).ifPresent(VirtualDriver::close);
+    return driver;
+  }
+
+  private void register(String name) {
+    ServiceInstance web = ServiceInstance.builder("web").port(0).id("a").node("n").build();
+    new Registration(start(name).servers(), config(name), () -> {})
+        .want(Map.of("a", web), Map.of());
+  }
+
+  private VirtualDriver driver(String name) {
+    return requireNonNull(drivers.get(name));
+  }
+
+  private DeadPeerReaper reaper(String name) {
+    DeadPeerReaper reaper = new DeadPeerReaper(driver(name).servers(), config(name));
+    reaper.useGossip("dc1", members, () -> gossipIsCurrent);
+    return reaper;
+  }
+
+  /** Gives the new reapers the current list of members. */
+  private void restartReapers() {
+    reapers.values().forEach(DeadPeerReaper::close);
+    reapers.replaceAll((name, old) -> reaper(name));
+    run(Duration.ofMillis(1));
+  }
+
+  private void turnGossipOff() {
+    members.clear();
+    restartReapers();
+    run(Duration.ofSeconds(35));
+  }
+
+  private void freeze(String... names) {
+    List.of(names).forEach(name -> driver(name).setPaused(true));
+  }
+
+  private void refuse(Function<ConsulRequest, Optional<ConsulResponse>> refusal) {
+    drivers.values().forEach(driver -> driver.refusal = refusal);
+  }
+
+  private List<String> requests() {
+    return drivers.values().stream().flatMap(driver -> driver.requests.stream()).toList();
+  }
+
+  private void forgetRequests() {
+    drivers.values().forEach(driver -> driver.requests.clear());
   }
 
   private static ClusterMember member(String name, Status status) {
     return new FakeMember(name, Map.of(ClusterMember.ACCESS_TAG, "dc1"), status);
   }
 
-  /** Every living process ticks at the start, and then at its deadlines, in steps of 200 ms. */
   private void run(Duration time) {
-    Map<String, Long> registrationsDue = new HashMap<>();
-    Map<String, Long> reapersDue = new HashMap<>();
-    for (long steps = time.toMillis() / 200; steps > 0; steps--) {
-      clock.advance(Duration.ofMillis(200));
-      registrations.forEach((name, loop) -> tickIfDue(name, loop::tick, registrationsDue));
-      reapers.forEach((name, loop) -> tickIfDue(name, loop::tick, reapersDue));
-    }
-  }
-
-  private void tickIfDue(String name, LongUnaryOperator tick, Map<String, Long> deadlines) {
-    long now = clock.getAsLong();
-    if (!silent.contains(name) && now - deadlines.getOrDefault(name, now) >= 0) {
-      deadlines.put(name, tick.applyAsLong(now));
-    }
+    consul.time().runFor(time);
   }
 
   private void emit(ClusterMember event) {
     reapers.forEach(
         (name, reaper) -> {
-          if (!silent.contains(name) && !name.equals(event.name())) {
-            reaper.onEvent(clock.getAsLong(), event);
+          if (!name.equals(event.name())) {
+            reaper.onEvent(event);
           }
         });
   }
@@ -110,7 +133,7 @@ final class ReaperLoopTest {
   }
 
   private void kill(String name) {
-    silent.add(name);
+    freeze(name);
     declareDead(name);
   }
 
@@ -119,11 +142,11 @@ final class ReaperLoopTest {
   }
 
   private long transactions() {
-    return consul.requests.stream().filter(request -> request.startsWith("PUT /v1/txn")).count();
+    return requests().stream().filter(request -> request.startsWith("PUT /v1/txn")).count();
   }
 
   private int marked() {
-    return reapers.values().stream().mapToInt(ReaperLoop::marked).sum();
+    return reapers.values().stream().mapToInt(reaper -> reaper.counts().markedCritical()).sum();
   }
 
   @Test
@@ -165,7 +188,7 @@ final class ReaperLoopTest {
 
   @Test
   void next_survivor_acts_when_the_first_is_dead_too() {
-    silent.addAll(List.of("m1", "m2")); // not detected yet
+    freeze("m1", "m2"); // not detected yet
     kill("m3");
     run(Duration.ofSeconds(12));
     assertThat(liveness("m3")).isEqualTo("critical");
@@ -173,23 +196,12 @@ final class ReaperLoopTest {
   }
 
   @Test
-  void member_that_registered_again_meanwhile_is_left_alone() throws ConsulException {
+  void member_that_registered_again_meanwhile_is_left_alone() {
     declareDead("m3");
-    reapers.forEach((name, reaper) -> reaper.tick(clock.getAsLong()));
-    consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
-    RegistrationLoop back =
-        new RegistrationLoop(
-            consul.servers(99),
-            RegistrationConfig.builder("m3", "10.0.0.1").expectedProcesses(1).build(),
-            clock.getAsLong());
-    back.tick(clock.getAsLong());
-    clock.advance(Duration.ofMillis(20));
-    back.tick(clock.getAsLong());
-    consul.put(
-        "catalog/register",
-        "{\"Node\":\"paceline-m3\",\"Address\":\"10.0.0.1\",\"SkipNodeUpdate\":false,"
-            + "\"NodeMeta\":{\"member\":\"m3\",\"gossip\":\"\",\"incarnation\":\"7\"}}");
-    silent.add("m3");
+    run(Duration.ofMillis(200)); // the reapers read the old node
+    register("m3");
+    run(Duration.ofMillis(200));
+    freeze("m3");
     run(Duration.ofSeconds(20));
     assertThat(marked()).isZero();
     assertThat(liveness("m3")).isEqualTo("passing");
@@ -215,13 +227,14 @@ final class ReaperLoopTest {
   @Test
   void every_crash_is_marked_however_often_the_member_returned() {
     members.removeIf(member -> !List.of("m0", "m3").contains(member.name()));
+    reapers.values().forEach(DeadPeerReaper::close);
     reapers.keySet().retainAll(List.of("m0"));
-    reapers.replaceAll((own, old) -> reaper(own, members));
+    restartReapers();
     for (int crash = 1; crash <= 4; crash++) {
       kill("m3");
       run(Duration.ofSeconds(3));
       assertThat(liveness("m3")).as("crash %d", crash).isEqualTo("critical");
-      silent.remove("m3");
+      driver("m3").setPaused(false);
       declareAlive("m3");
       run(Duration.ofSeconds(20));
       assertThat(liveness("m3")).isEqualTo("passing");
@@ -230,23 +243,22 @@ final class ReaperLoopTest {
 
   @Test
   void node_of_a_member_that_left_while_consul_was_down_is_removed() {
-    consul.down = true;
-    silent.add("m3");
+    consul.servers().forEach(ModelServer::kill);
+    freeze("m3");
     emit(member("m3", Status.LEFT));
     run(Duration.ofSeconds(20));
-    consul.down = false;
+    consul.servers().forEach(ModelServer::start);
+    run(ConsulModel.ELECTION_TIME);
     run(Duration.ofSeconds(20));
     assertThat(consul.hasNode("paceline-m3")).isFalse();
   }
 
   @Test
-  void node_that_a_new_process_has_created_after_a_leave_is_left_alone() throws ConsulException {
+  void node_that_a_new_process_has_created_after_a_leave_is_left_alone() {
     emit(member("m3", Status.LEFT));
     run(Duration.ofMillis(200)); // the reapers read the old node
     consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
-    RegistrationConfig again =
-        RegistrationConfig.builder("m3", "10.0.0.1").expectedProcesses(1).build();
-    registrations.put("m3", new RegistrationLoop(consul.servers(99), again, clock.getAsLong()));
+    register("m3");
     run(Duration.ofMinutes(1)); // it has the same incarnation, and has not joined yet
     assertThat(transactions()).isZero();
     assertThat(liveness("m3")).isEqualTo("passing");
@@ -254,7 +266,7 @@ final class ReaperLoopTest {
 
   @Test
   void node_of_a_member_that_no_reaper_ever_knew_is_marked_and_removed() {
-    silent.add("m3");
+    freeze("m3");
     restartReapersWithout("m3");
     run(Duration.ofSeconds(100));
     assertThat(liveness("m3")).isEqualTo("critical");
@@ -274,30 +286,33 @@ final class ReaperLoopTest {
     restartReapersWithout("m3");
     ConsulResponse.Headers filtered =
         ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
-    consul.refusal =
+    refuse(
         request ->
             Optional.of(new ConsulResponse(200, "[]", filtered))
-                .filter(hidden -> request.target().startsWith("/v1/session/node"));
+                .filter(
+                    hidden ->
+                        request.target().startsWith("/v1/session/")
+                            && request.method() == ConsulRequest.Method.GET));
     run(Duration.ofMinutes(5));
     assertThat(transactions()).isZero();
   }
 
   private void restartReapersWithout(String name) {
     members.removeIf(member -> member.name().equals(name));
-    reapers.remove(name);
-    reapers.replaceAll((own, old) -> reaper(own, members));
+    requireNonNull(reapers.remove(name)).close();
+    restartReapers();
   }
 
   @Test
   void denied_repair_is_made_once_the_token_permits_it() {
-    consul.refusal =
+    refuse(
         request ->
-            Optional.of(FakeConsul.error(409, "Permission denied"))
-                .filter(denied -> request.target().equals("/v1/txn"));
+            Optional.of(VirtualDriver.error(409, "Permission denied"))
+                .filter(denied -> request.target().equals("/v1/txn")));
     kill("m3");
     run(Duration.ofMinutes(2));
     assertThat(liveness("m3")).isEqualTo("passing");
-    consul.refusal = request -> Optional.empty();
+    refuse(request -> Optional.empty());
     run(Duration.ofSeconds(31));
     assertThat(liveness("m3")).isEqualTo("critical");
   }
@@ -307,7 +322,7 @@ final class ReaperLoopTest {
     members.stream()
         .skip(1)
         .map(peer -> member(peer.name(), Status.FAILED))
-        .forEach(peer -> requireNonNull(reapers.get("m0")).onEvent(clock.getAsLong(), peer));
+        .forEach(peer -> requireNonNull(reapers.get("m0")).onEvent(peer));
     run(Duration.ofMinutes(5));
     assertThat(transactions()).isZero();
   }
@@ -315,9 +330,9 @@ final class ReaperLoopTest {
   @Test
   void whole_cluster_lists_the_nodes_less_than_twice_in_30_s() {
     run(Duration.ofMinutes(10));
-    assertThat(consul.requests)
+    assertThat(requests())
         .filteredOn(request -> request.startsWith("GET /v1/catalog/nodes"))
-        .hasSizeBetween(20, 33);
+        .hasSizeBetween(20, 34);
   }
 
   @Test
@@ -352,12 +367,13 @@ final class ReaperLoopTest {
     assertThat(consul.hasNode("paceline-m3")).isTrue();
     run(Duration.ofMinutes(12));
     assertThat(consul.hasNode("paceline-m3")).isFalse();
-    assertThat(reapers.values().stream().mapToInt(ReaperLoop::removed).sum()).isEqualTo(1);
+    assertThat(reapers.values().stream().mapToInt(reaper -> reaper.counts().removed()).sum())
+        .isEqualTo(1);
     assertThat(consul.hasNode("paceline-m4")).isTrue();
   }
 
   @Test
-  void node_of_another_cluster_is_left_alone() throws ConsulException {
+  void node_of_another_cluster_is_left_alone() {
     consul.put(
         "catalog/register",
         "{\"Node\":\"paceline-m3\",\"Address\":\"10.0.0.1\",\"SkipNodeUpdate\":false,"
@@ -368,8 +384,70 @@ final class ReaperLoopTest {
   }
 
   @Test
+  void node_of_a_member_that_restarts_without_consul_is_removed() {
+    freeze("m3");
+    emit(new FakeMember("m3", Map.of(), Status.ALIVE));
+    run(Duration.ofSeconds(3));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"m0", "m5", "m9", "m0 m1 m9", "m0 m1 m2 m3 m4 m5 m6 m7 m9"})
+  void without_gossip_killed_processes_are_critical_within_a_minute_and_later_removed(String dead) {
+    turnGossipOff();
+    List<String> killed = List.of(dead.split(" "));
+    freeze(killed.toArray(String[]::new));
+    run(Duration.ofSeconds(60));
+    assertThat(killed).allMatch(name -> liveness(name).equals("critical"));
+    assertThat(liveness("m8")).isEqualTo("passing");
+    run(Duration.ofMinutes(14));
+    assertThat(killed).noneMatch(name -> consul.hasNode("paceline-" + name));
+  }
+
+  @Test
+  void process_that_only_reads_marks_the_last_killed_one() {
+    turnGossipOff();
+    start("reader");
+    reapers.put("reader", reaper("reader"));
+    run(Duration.ofSeconds(35));
+    for (int i = 0; i < MEMBERS; i++) {
+      freeze("m" + i);
+    }
+    run(Duration.ofSeconds(65));
+    assertThat(marked()).isEqualTo(MEMBERS);
+  }
+
+  @Test
+  void without_gossip_idle_processes_send_no_consistent_read_and_few_lists() {
+    turnGossipOff();
+    forgetRequests();
+    run(Duration.ofMinutes(10));
+    assertThat(requests()).noneMatch(request -> request.contains("consistent"));
+    assertThat(requests())
+        .filteredOn(request -> request.startsWith("GET /v1/catalog/nodes"))
+        .hasSizeBetween(20, 34);
+  }
+
+  @Test
+  void token_that_may_not_read_the_sessions_of_peers_costs_a_read_every_five_minutes() {
+    ConsulResponse.Headers filtered =
+        ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
+    driver("m0").refusal =
+        request ->
+            Optional.of(new ConsulResponse(200, "[]", filtered))
+                .filter(hidden -> request.toString().startsWith("GET /v1/session/"));
+    turnGossipOff();
+    forgetRequests();
+    run(Duration.ofMinutes(10));
+    assertThat(driver("m0").requests)
+        .filteredOn(request -> request.contains("consistent"))
+        .hasSizeLessThanOrEqualTo(2);
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
   void ranks_are_the_same_for_all_and_spread_over_the_subjects() {
-    List<String> names = new ArrayList<>(registrations.keySet());
+    List<String> names = new ArrayList<>(drivers.keySet());
     Map<String, Integer> first = new LinkedHashMap<>();
     for (int i = 0; i < 1000; i++) {
       String subject = "s" + i;

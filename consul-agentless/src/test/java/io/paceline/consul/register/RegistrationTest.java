@@ -1,47 +1,63 @@
 package io.paceline.consul.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.NodeChecks;
-import io.paceline.consul.FakeConsul;
-import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A registration against a server in memory, in virtual time. */
-final class RegistrationLoopTest {
+/** A registration against the model of Consul, in virtual time. */
+final class RegistrationTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
-  private static final RegistrationConfig POOLED = CONFIG.toBuilder().lanPoolNode("7").build();
+  private static final String POOL_ID = "00000000-0000-4000-8000-000000000007";
+  private static final RegistrationConfig POOLED = CONFIG.toBuilder().lanPoolNode(POOL_ID).build();
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
-  private final ManualClock clock = new ManualClock();
-  private final FakeConsul consul = new FakeConsul(clock);
-  private RegistrationLoop loop = newLoop(1);
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final Map<String, ConsulToken> tokens = new HashMap<>();
+  private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+  private VirtualDriver driver = new VirtualDriver(consul, 0);
+  private Registration engine = start(CONFIG);
 
-  private RegistrationLoop newLoop(long seed) {
-    return new RegistrationLoop(consul.servers(seed), CONFIG, clock.getAsLong());
+  /** Kills the process, and starts another. */
+  private Registration start(RegistrationConfig config) {
+    driver.close();
+    driver = new VirtualDriver(consul, driver.random().nextLong());
+    return new Registration(driver.servers(), config, () -> {});
+  }
+
+  /** Most tests run with servers of 1.21 or later. */
+  @BeforeEach
+  void chooseVersion(TestInfo test) {
+    if (!test.getTestMethod().orElseThrow().getName().contains("older_server")) {
+      consul.enableSessionChecks();
+    }
   }
 
   private static ServiceInstance service(String id) {
@@ -49,29 +65,37 @@ final class RegistrationLoopTest {
   }
 
   private void want(ServiceInstance... instances) {
-    Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+    wanted.clear();
     for (ServiceInstance instance : instances) {
       wanted.put(instance.id(), instance);
     }
-    loop.want(wanted);
+    engine.want(wanted, tokens);
   }
 
-  /** Lets time pass, with a tick whenever the loop asked for one. */
+  private void useToken(String id, String secret) {
+    tokens.put(id, ConsulToken.of(secret));
+    engine.want(wanted, tokens);
+  }
+
   private void run(Duration time) {
-    long end = clock.getAsLong() + time.toNanos();
-    while (true) {
-      long next = loop.tick(clock.getAsLong());
-      if (next - end >= 0) {
-        clock.to(end);
-        return;
-      }
-      assertThat(next - clock.getAsLong()).as("the loop must not spin").isPositive();
-      clock.to(next);
-    }
+    consul.time().runFor(time);
+  }
+
+  /** Returns "left", or the reason why it could not within the 5 s that a leave has. */
+  private String leave() {
+    AtomicReference<String> outcome = new AtomicReference<>("no result");
+    engine.leave().onResult(done -> outcome.set("left"), e -> outcome.set(e.toString()));
+    run(Duration.ofSeconds(5));
+    return String.valueOf(outcome.get());
+  }
+
+  private void pauseFor(Duration time) {
+    driver.setPaused(true);
+    run(time);
   }
 
   private long count(String request) {
-    return consul.requests.stream().filter(r -> r.startsWith(request)).count();
+    return driver.requests.stream().filter(r -> r.startsWith(request)).count();
   }
 
   @Test
@@ -81,8 +105,8 @@ final class RegistrationLoopTest {
     assertThat(consul.services(NODE)).containsExactly("a");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
     assertThat(count("PUT /v1/catalog/register")).isEqualTo(1);
-    assertThat(consul.raftEntries).as("the registration and the session").isEqualTo(2);
-    assertThat(loop.has(service("a"))).isTrue();
+    assertThat(consul.raftEntries()).as("the registration and the session").isEqualTo(2);
+    assertThat(engine.has(service("a"))).isTrue();
   }
 
   @Test
@@ -90,14 +114,14 @@ final class RegistrationLoopTest {
     want(service("a"));
     run(Duration.ofSeconds(2));
 
-    loop.wantAddress("10.9.9.9");
+    engine.wantAddress("10.9.9.9");
     run(Duration.ofSeconds(1));
     assertThat(consul.address(NODE)).isEqualTo("10.9.9.9");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
     assertThat(consul.services(NODE)).containsExactly("a");
 
     run(Duration.ofMinutes(2));
-    assertThat(consul.raftEntries).as("two registrations and one session").isEqualTo(3);
+    assertThat(consul.raftEntries()).as("two registrations and one session").isEqualTo(3);
   }
 
   @Test
@@ -109,16 +133,16 @@ final class RegistrationLoopTest {
     want(many);
     run(Duration.ofSeconds(2));
     assertThat(consul.services(NODE)).hasSize(60);
-    assertThat(consul.raftEntries).isEqualTo(3);
+    assertThat(consul.raftEntries()).isEqualTo(3);
   }
 
   @Test
   void idle_registration_writes_nothing_and_keeps_its_session() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     run(Duration.ofMinutes(30));
-    assertThat(consul.raftEntries).isEqualTo(before);
+    assertThat(consul.raftEntries()).isEqualTo(before);
     assertThat(count("PUT /v1/session/renew")).isBetween(150L, 210L);
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
   }
@@ -127,21 +151,21 @@ final class RegistrationLoopTest {
   void same_service_again_is_not_written_again() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     want(service("a"));
     run(Duration.ofSeconds(2));
-    assertThat(consul.raftEntries).isEqualTo(before);
+    assertThat(consul.raftEntries()).isEqualTo(before);
   }
 
   @Test
   void change_leaves_the_node_as_it_is_and_costs_one_entry() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     want(service("a").toBuilder().port(81).build());
     run(Duration.ofSeconds(2));
-    assertThat(consul.raftEntries).isEqualTo(before + 1);
-    assertThat(loop.incarnation()).isEqualTo(1);
+    assertThat(consul.raftEntries()).isEqualTo(before + 1);
+    assertThat(engine.incarnation()).isEqualTo(1);
   }
 
   @Test
@@ -165,7 +189,7 @@ final class RegistrationLoopTest {
     run(Duration.ofMinutes(2));
     assertThat(consul.status(NODE, "c")).isEqualTo("warning");
     assertThat(consul.field(NODE, "c", "Output")).isEqualTo("90 s behind");
-    assertThat(consul.raftEntries).isEqualTo(2);
+    assertThat(consul.raftEntries()).isEqualTo(2);
   }
 
   @Test
@@ -204,8 +228,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void overridable_tags_stay_as_the_catalog_has_them_until_their_owner_changes_them()
-      throws ConsulException {
+  void overridable_tags_stay_as_the_catalog_has_them_until_their_owner_changes_them() {
     ServiceInstance standby =
         service("a").toBuilder().tags("standby").enableTagOverride(true).build();
     want(standby);
@@ -216,9 +239,9 @@ final class RegistrationLoopTest {
         {"Node":"paceline-web-1","SkipNodeUpdate":true,"Service":
          {"ID":"a","Service":"web","Port":80,"Tags":["primary"],"EnableTagOverride":true}}\
         """);
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     run(Duration.ofMinutes(2));
-    assertThat(consul.raftEntries).isEqualTo(before);
+    assertThat(consul.raftEntries()).isEqualTo(before);
 
     want(standby.toBuilder().port(81).build());
     run(Duration.ofSeconds(1));
@@ -229,9 +252,9 @@ final class RegistrationLoopTest {
   }
 
   private void refuse(String text, int status, String reason) {
-    consul.refusal =
+    driver.refusal =
         request ->
-            Optional.of(FakeConsul.error(status, reason))
+            Optional.of(VirtualDriver.error(status, reason))
                 .filter(refused -> (request.target() + request.body()).contains(text));
   }
 
@@ -243,18 +266,18 @@ final class RegistrationLoopTest {
     run(Duration.ofSeconds(1));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
-    assertThat(loop.problem()).contains("service bad", reason);
+    assertThat(engine.problem().orElse("")).contains("service bad", reason);
 
     run(Duration.ofMinutes(5));
     want(service("bad"), checked("a", "c", HealthStatus.CRITICAL));
-    loop.tick(clock.getAsLong());
+    run(Duration.ofMillis(50));
     assertThat(consul.status(NODE, "c")).isEqualTo("critical");
     assertThat(consul.services(NODE)).containsExactly("a");
 
-    consul.refusal = request -> Optional.empty();
+    driver.refusal = request -> Optional.empty();
     run(Duration.ofSeconds(31));
     assertThat(consul.services(NODE)).containsExactly("a", "bad");
-    assertThat(loop.problem()).isNull();
+    assertThat(engine.problem()).isEmpty();
   }
 
   @ParameterizedTest
@@ -266,26 +289,26 @@ final class RegistrationLoopTest {
     want();
     run(Duration.ofMinutes(2));
     want(service("b"));
-    loop.tick(clock.getAsLong());
+    run(Duration.ofMillis(50));
     assertThat(consul.services(NODE)).contains("b");
-    assertThat(loop.problem()).contains("Permission denied");
+    assertThat(engine.problem().orElse("")).contains("Permission denied");
   }
 
   @Test
   @Promise("C4")
   void own_token_writes_and_removes_only_its_service_and_the_hosts_token_is_the_fallback() {
     List<String> sent = new ArrayList<>();
-    consul.refusal =
+    driver.refusal =
         request -> {
           String token = request.token().secret();
           if (!token.isEmpty() || request.body().contains("\"job\"")) {
             sent.add(request.target() + " " + token);
           }
-          return Optional.of(FakeConsul.error(403, "ACL not found"))
+          return Optional.of(VirtualDriver.error(403, "ACL not found"))
               .filter(deleted -> !token.isEmpty() && request.target().endsWith("deregister"));
         };
+    tokens.put("job", ConsulToken.of("own"));
     want(service("job"), service("a"), service("b"));
-    loop.useToken("job", ConsulToken.of("own"));
     run(Duration.ofSeconds(1));
     assertThat(consul.services(NODE)).containsExactly("a", "b", "job");
     want(service("a"), service("b"));
@@ -299,11 +322,11 @@ final class RegistrationLoopTest {
   @Test
   void failed_service_does_not_stay_passing_when_its_token_is_deleted() {
     want(checked("job", "ttl", HealthStatus.PASSING), service("a"));
-    loop.useToken("job", ConsulToken.of("own"));
+    useToken("job", "own");
     run(Duration.ofSeconds(1));
-    consul.refusal =
+    driver.refusal =
         request ->
-            Optional.of(FakeConsul.error(403, "ACL not found"))
+            Optional.of(VirtualDriver.error(403, "ACL not found"))
                 .filter(deleted -> request.token().secret().equals("own"));
 
     want(checked("job", "ttl", HealthStatus.WARNING), service("a"));
@@ -313,11 +336,11 @@ final class RegistrationLoopTest {
     want(checked("job", "ttl", HealthStatus.CRITICAL), service("a"));
     run(Duration.ofSeconds(1));
     assertThat(consul.services(NODE)).containsExactly("a");
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     run(Duration.ofMinutes(5));
-    assertThat(consul.raftEntries).as("it is removed once").isEqualTo(before);
+    assertThat(consul.raftEntries()).as("it is removed once").isEqualTo(before);
 
-    loop.useToken("job", ConsulToken.of("new"));
+    useToken("job", "new");
     run(Duration.ofSeconds(1));
     assertThat(consul.status(NODE, "ttl")).isEqualTo("critical");
   }
@@ -326,32 +349,28 @@ final class RegistrationLoopTest {
   void renamed_service_is_deregistered_first_so_that_watches_of_the_old_name_return() {
     want(service("a"));
     run(Duration.ofSeconds(1));
-    consul.requests.clear();
+    driver.requests.clear();
     want(ServiceInstance.builder("api").id("a").node(NODE).port(80).build());
     run(Duration.ofSeconds(1));
-    assertThat(consul.requests)
+    assertThat(driver.requests)
+        .filteredOn(request -> request.startsWith("PUT"))
         .containsExactly("PUT /v1/catalog/deregister", "PUT /v1/catalog/register");
     assertThat(consul.services(NODE)).containsExactly("a");
   }
 
   @ParameterizedTest
   @CsvSource({"403,ACL not found", "500,No cluster leader", "0,"})
-  void backoff_ends_when_another_request_of_the_process_succeeds(int status, String reason)
-      throws ConsulException {
-    ServerGroup servers = consul.servers(1);
-    loop = new RegistrationLoop(servers, CONFIG, clock.getAsLong());
+  void backoff_ends_when_another_request_of_the_process_succeeds(int status, String reason) {
     want(service("a"));
     run(Duration.ofSeconds(1));
-    consul.down = status == 0;
-    consul.refusal = request -> Optional.of(FakeConsul.error(status, reason));
+    driver.setLink(status == 0 ? Link.REFUSED : Link.UP);
+    driver.refusal = request -> Optional.of(VirtualDriver.error(status, String.valueOf(reason)));
     want(service("b"));
-    run(Duration.ofSeconds(45));
+    run(Duration.ofSeconds(40));
 
-    consul.down = false;
-    consul.refusal = request -> Optional.empty();
-    Subscription recoveries = servers.onRecovery(() -> loop.onRecovery(clock.getAsLong()));
-    servers.call(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
-    recoveries.close();
+    driver.setLink(Link.UP);
+    driver.refusal = request -> Optional.empty();
+    driver.servers().send(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
     run(Duration.ofMillis(50));
     assertThat(consul.services(NODE)).containsExactly("b");
   }
@@ -360,17 +379,17 @@ final class RegistrationLoopTest {
   void member_of_the_same_name_in_another_cluster_leaves_the_node_alone() {
     want(service("a"));
     run(Duration.ofSeconds(1));
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     RegistrationConfig green = CONFIG.toBuilder().cluster("green").build();
-    loop = new RegistrationLoop(consul.servers(2), green, clock.getAsLong());
+    engine = start(green);
     want(service("b"));
-    run(Duration.ofSeconds(50));
-    assertThat(consul.raftEntries).isEqualTo(before);
-    assertThat(loop.problem()).contains("belongs to another process");
+    run(Duration.ofSeconds(45));
+    assertThat(consul.raftEntries()).isEqualTo(before);
+    assertThat(engine.problem().orElse("")).contains("belongs to another process");
   }
 
   @Test
-  void node_that_was_lost_is_written_again_within_40_s() throws ConsulException {
+  void node_that_was_lost_is_written_again_within_40_s() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\"}");
@@ -380,7 +399,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void node_that_an_update_has_created_again_is_still_recognized() throws ConsulException {
+  void node_that_an_update_has_created_again_is_still_recognized() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\"}");
@@ -391,7 +410,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void externally_removed_or_changed_service_is_repaired() throws ConsulException {
+  void externally_removed_or_changed_service_is_repaired() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
     consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\",\"ServiceID\":\"a\"}");
@@ -403,14 +422,14 @@ final class RegistrationLoopTest {
             + "\"Service\":{\"ID\":\"b\",\"Service\":\"web\",\"Port\":6}}");
     run(Duration.ofSeconds(80));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     run(Duration.ofMinutes(5));
-    assertThat(consul.raftEntries).as("repaired once").isEqualTo(before);
-    assertThat(loop.incarnation()).as("no reason to claim the node again").isEqualTo(1);
+    assertThat(consul.raftEntries()).as("repaired once").isEqualTo(before);
+    assertThat(engine.incarnation()).as("no reason to claim the node again").isEqualTo(1);
   }
 
   @Test
-  void what_others_put_on_the_node_is_removed() throws ConsulException {
+  void what_others_put_on_the_node_is_removed() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     consul.put(
@@ -426,7 +445,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void member_that_was_declared_dead_refutes_under_a_higher_incarnation() throws ConsulException {
+  void member_that_was_declared_dead_refutes_under_a_higher_incarnation() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     consul.put(
@@ -443,11 +462,10 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void silent_process_turns_critical_by_its_session() throws ConsulException {
+  void silent_process_turns_critical_by_its_session() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    clock.advance(Duration.ofSeconds(75));
-    consul.put("session/renew/none", "");
+    pauseFor(Duration.ofSeconds(50));
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("critical");
   }
 
@@ -455,7 +473,7 @@ final class RegistrationLoopTest {
   void restart_claims_the_node_and_its_session_again() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    loop = newLoop(2);
+    engine = start(CONFIG);
     want(service("a"));
     run(Duration.ofSeconds(15));
     assertThat(consul.sessions()).isEqualTo(1);
@@ -468,8 +486,9 @@ final class RegistrationLoopTest {
   void service_that_ended_while_the_node_was_dead_does_not_return_with_it() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
-    clock.advance(Duration.ofMinutes(5));
+    pauseFor(Duration.ofMinutes(5));
     want(service("a"));
+    driver.setPaused(false);
     run(Duration.ofSeconds(1));
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
     assertThat(consul.services(NODE)).containsExactly("a");
@@ -479,7 +498,7 @@ final class RegistrationLoopTest {
   void service_of_an_earlier_run_has_10_s_to_register_again() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
-    loop = newLoop(2);
+    engine = start(CONFIG);
     want(service("a"));
     run(Duration.ofSeconds(9));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
@@ -488,25 +507,23 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void node_of_another_process_is_not_changed() throws ConsulException {
+  void node_of_another_process_is_not_changed() {
     consul.put(
         "catalog/register",
         "{\"Node\":\""
             + NODE
             + "\",\"Address\":\"10.9.9.9\",\"NodeMeta\":{},"
             + "\"SkipNodeUpdate\":false}");
-    int before = consul.raftEntries;
+    int before = consul.raftEntries();
     want(service("a"));
     run(Duration.ofMinutes(2));
-    assertThatThrownBy(() -> loop.leave(Duration.ofSeconds(1)))
-        .hasMessageContaining("belongs to another process");
-    assertThat(consul.raftEntries).isEqualTo(before);
-    assertThat(loop.problem()).contains("belongs to another process");
+    assertThat(leave()).contains("belongs to another process");
+    assertThat(consul.raftEntries()).isEqualTo(before);
+    assertThat(engine.problem().orElse("")).contains("belongs to another process");
   }
 
   @Test
   void older_server_gets_a_session_and_our_own_word_for_the_liveness() {
-    consul.knowsSessionChecks = false;
     want(service("a"));
     run(Duration.ofMinutes(5));
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
@@ -519,17 +536,16 @@ final class RegistrationLoopTest {
   void nothing_is_lost_while_all_servers_are_down_for_10_minutes() {
     want(service("a"));
     run(Duration.ofSeconds(2));
-    consul.down = true;
+    consul.servers().forEach(ModelServer::kill);
     run(Duration.ofMinutes(4));
     want(service("a"), service("b"));
     run(Duration.ofMinutes(6));
-    consul.down = false;
-    consul.restartTimers();
-    int before = consul.raftEntries;
+    consul.servers().forEach(ModelServer::start);
+    int before = consul.raftEntries();
     run(Duration.ofSeconds(95));
     assertThat(consul.services(NODE)).containsExactly("a", "b");
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
-    assertThat(consul.raftEntries).as("only the new service is written").isEqualTo(before + 1);
+    assertThat(consul.raftEntries()).as("only the new service is written").isEqualTo(before + 1);
   }
 
   @Test
@@ -546,63 +562,63 @@ final class RegistrationLoopTest {
             new ConsulResponse(200, "<html>welcome</html>", none),
             new ConsulResponse(200, "null", none),
             new ConsulResponse(200, "", none));
-    List<ServiceInstance> wanted = new ArrayList<>();
+    List<ServiceInstance> services = new ArrayList<>();
     for (ConsulResponse fault : faults) {
-      wanted.add(service("s" + wanted.size()));
-      want(wanted.toArray(ServiceInstance[]::new));
-      consul.answer = response -> fault;
-      int before = consul.requests.size();
+      services.add(service("s" + services.size()));
+      want(services.toArray(ServiceInstance[]::new));
+      driver.answer = response -> fault;
+      int before = driver.requests.size();
       run(Duration.ofMinutes(5));
-      assertThat(consul.requests.size() - before).as("%s", fault).isLessThan(2 * 300);
-      consul.answer = response -> response;
+      assertThat(driver.requests.size() - before).as("%s", fault).isLessThan(2 * 300);
+      driver.answer = response -> response;
       run(Duration.ofMinutes(2));
-      assertThat(consul.services(NODE)).as("%s", fault).hasSize(wanted.size());
+      assertThat(consul.services(NODE)).as("%s", fault).hasSize(services.size());
       assertThat(consul.status(NODE, LIVENESS)).as("%s", fault).isEqualTo("passing");
-      assertThat(loop.problem()).as("%s", fault).isNull();
+      assertThat(engine.problem()).as("%s", fault).isEmpty();
     }
   }
 
   @Test
-  void services_of_a_member_of_the_lan_pool_go_on_the_node_that_the_servers_keep()
-      throws ConsulException {
-    loop = new RegistrationLoop(consul.servers(1), POOLED, clock.getAsLong());
+  void services_of_a_member_of_the_lan_pool_go_on_the_node_that_the_servers_keep() {
+    engine = start(POOLED);
     want(service("a"));
     run(Duration.ofSeconds(5));
     assertThat(consul.hasNode("web-1")).as("made by us").isFalse();
-    assertThat(loop.problem()).contains("not yet seen node web-1");
+    assertThat(engine.problem().orElse("")).contains("not yet seen node web-1");
 
-    serversRegister("7");
-    int before = consul.raftEntries;
+    serversRegister(POOL_ID);
+    int before = consul.raftEntries();
     run(Duration.ofSeconds(60)); // two comparisons: what the servers wrote is not foreign
     assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.raftEntries).as("no node, no session").isEqualTo(before + 1);
+    assertThat(consul.raftEntries()).as("no node, no session").isEqualTo(before + 1);
     assertThat(consul.status("web-1", "serfHealth")).isEqualTo("passing");
-    assertThat(loop.has(service("a"))).isTrue();
+    assertThat(engine.has(service("a"))).isTrue();
 
-    consul.loseEverything(); // as when the servers forget a member that failed
+    consul.put(
+        "catalog/deregister", "{Node:web-1}"); // as when the servers forget a member that failed
     run(Duration.ofSeconds(60));
     assertThat(consul.hasNode("web-1")).isFalse();
-    serversRegister("7");
+    serversRegister(POOL_ID);
     run(Duration.ofSeconds(40));
     assertThat(consul.services("web-1")).containsExactly("a");
 
-    loop.leave(Duration.ofSeconds(1));
+    assertThat(leave()).isEqualTo("left");
     assertThat(consul.services("web-1")).isEmpty();
     assertThat(consul.hasNode("web-1")).as("left to the servers").isTrue();
   }
 
   @Test
-  void node_that_the_servers_keep_for_another_member_is_left_alone() throws ConsulException {
-    loop = new RegistrationLoop(consul.servers(1), POOLED, clock.getAsLong());
-    serversRegister("8");
+  void node_that_the_servers_keep_for_another_member_is_left_alone() {
+    engine = start(POOLED);
+    serversRegister(POOL_ID.replace("7", "8"));
     want(service("a"));
     run(Duration.ofSeconds(60));
     assertThat(consul.services("web-1")).isEmpty();
-    assertThat(loop.problem()).contains("belongs to another process");
+    assertThat(engine.problem().orElse("")).contains("belongs to another process");
   }
 
   /** What the leader does when a member of the pool is up. */
-  private void serversRegister(String id) throws ConsulException {
+  private void serversRegister(String id) {
     consul.put(
         "catalog/register",
         "{\"Node\":\"web-1\",\"ID\":\""
@@ -613,14 +629,98 @@ final class RegistrationLoopTest {
 
   @Test
   void a_restart_never_turns_the_liveness_critical() {
+    engine.wantNode();
     run(Duration.ofSeconds(2));
-    consul.answer =
+    engine = start(CONFIG);
+    engine.wantNode();
+    driver.answer =
         response -> {
           assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
           return response;
         };
-    loop = newLoop(2);
     run(Duration.ofSeconds(2));
-    assertThat(loop.hasNode()).isTrue();
+    assertThat(engine.hasNode()).isTrue();
+  }
+
+  @Test
+  void process_without_services_writes_nothing_and_falls_silent() {
+    want();
+    run(Duration.ofMinutes(10));
+    assertThat(engine.isComplete()).isTrue();
+    assertThat(leave()).isEqualTo("left");
+    assertThat(driver.requests).containsExactly("GET /v1/catalog/node/" + NODE + "?stale");
+  }
+
+  @Test
+  void restart_without_services_removes_those_of_the_earlier_run() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    run(Duration.ofSeconds(12));
+    assertThat(consul.services(NODE)).isEmpty();
+  }
+
+  @Test
+  void on_an_older_server_the_node_never_passes_without_its_session() {
+    driver.answer =
+        response -> {
+          assertThat(consul.status(NODE, LIVENESS).equals("passing") && consul.sessions() == 0)
+              .isFalse();
+          return response;
+        };
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    assertThat(consul.field(NODE, LIVENESS, "Type")).as("so readers check the session").isEmpty();
+  }
+
+  @Test
+  void on_an_older_server_a_killed_runs_services_do_not_return_with_the_next_session() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    pauseFor(Duration.ofMinutes(1));
+    engine = start(CONFIG);
+    want(service("a"));
+    consul.time().runUntil(() -> consul.sessions() == 1, Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void idle_registration_sends_at_most_12_requests_a_minute_and_no_consistent_read() {
+    want(service("a"));
+    run(Duration.ofSeconds(5));
+    driver.requests.clear();
+    run(Duration.ofMinutes(10));
+    assertThat(driver.requests)
+        .hasSizeLessThanOrEqualTo(120)
+        .noneMatch(request -> request.contains("consistent"));
+  }
+
+  @Test
+  void node_is_out_of_the_catalog_when_leaving_ends_although_two_of_three_servers_hang() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    ModelServer leader = consul.leader().orElseThrow();
+    consul.servers().forEach(server -> driver.silentServers.add(server.address()));
+    driver.silentServers.remove(leader.address());
+    assertThat(leave()).isEqualTo("left");
+    assertThat(consul.hasNode(NODE)).isFalse();
+  }
+
+  @Test
+  void request_that_hangs_does_not_keep_the_process_from_leaving() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    driver.setLink(Link.SILENT);
+    want(service("a"), service("b"));
+    run(Duration.ofMillis(100));
+    driver.setLink(Link.UP);
+    assertThat(leave()).isEqualTo("left");
+    assertThat(consul.hasNode(NODE)).isFalse();
+    assertThat(driver.openRequests() + driver.openTimers()).isZero();
   }
 }

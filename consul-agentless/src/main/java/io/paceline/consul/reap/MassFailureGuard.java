@@ -1,0 +1,42 @@
+package io.paceline.consul.reap;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Distrusts gossip when many members fail at once (Eureka: self-preservation). It is then more
+ * likely that this member is partitioned than that its peers are dead. Not thread-safe.
+ */
+final class MassFailureGuard {
+  private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final int DEATHS_MIN = 2;
+  private static final int DEATHS_PERCENT = 30;
+  private static final int REMEMBERED_MAX = 10_000;
+
+  private final Map<String, Long> deaths = new LinkedHashMap<>(); // the oldest first
+
+  void onDeath(long nowNanos, String member) {
+    deaths.put(member, nowNanos);
+    if (deaths.size() > REMEMBERED_MAX) {
+      deaths.remove(deaths.keySet().iterator().next());
+    }
+  }
+
+  /** A member that crashes repeatedly is one failure. */
+  void onReturn(String member) {
+    deaths.remove(member);
+  }
+
+  /**
+   * Whether too many members have failed.
+   *
+   * @param alive the number of alive members; failures older than a minute do not count
+   */
+  boolean isTripped(long nowNanos, int alive) {
+    deaths.values().removeIf(diedAt -> nowNanos - diedAt > WINDOW_NANOS);
+    int known = alive + deaths.size();
+    int tolerated = Math.max(DEATHS_MIN, known * DEATHS_PERCENT / 100);
+    return deaths.size() > tolerated || alive * 2 < known;
+  }
+}

@@ -1,0 +1,170 @@
+package io.paceline.consul.reap;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.NodeServicesJson;
+import io.paceline.consul.json.SessionJson;
+import io.paceline.consul.json.TxnOpJson;
+import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.consul.status.ConsulException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The nodes of this process's cluster in Consul's catalog, and the fenced writes to them. Only the
+ * member itself ever writes "passing". Peers mark its node critical or remove it, and only if the
+ * record is unchanged since they read it.
+ */
+final class PeerNodes {
+  /** The timeout per request. A server that failed with the member must not delay failover. */
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /**
+   * A peer's node as the leader has it.
+   *
+   * @param liveness absent if the node has no such check
+   */
+  record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
+    /** Changes with each registration. The incarnation starts again when the node is removed. */
+    long version() {
+      return node.modifyIndex();
+    }
+
+    boolean isCritical() {
+      return liveness.map(check -> check.is(HealthStatus.CRITICAL)).orElse(true);
+    }
+  }
+
+  /** What the leader says about a member's session. */
+  enum SessionState {
+    HELD,
+    ENDED,
+    /** The node has sessions that the token may not read. */
+    HIDDEN
+  }
+
+  private final ServerGroup servers;
+  private final RegistrationConfig own;
+
+  /** Only nodes with the prefix and the cluster of this registration count as peers. */
+  PeerNodes(ServerGroup servers, RegistrationConfig own) {
+    this.servers = servers;
+    this.own = own;
+  }
+
+  /** Lists the members that have a node, with the version of each, as any server knows them. */
+  Pending<Map<String, Long>> list() {
+    return servers
+        .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
+        .map(
+            response -> {
+              Map<String, Long> versions = new TreeMap<>();
+              for (NodeJson node : response.asList(NodeJson.class)) {
+                memberOf(node).ifPresent(member -> versions.put(member, node.modifyIndex()));
+              }
+              return versions;
+            });
+  }
+
+  /** Lists the members that hold a session, as {@link #holders} does. */
+  Pending<List<String>> listHolders() {
+    return servers.send(staleRead("session", "list")).map(this::holders);
+  }
+
+  /** Returns the members that hold a session in this list, the one with the oldest first. */
+  List<String> holders(ConsulResponse sessions) throws ConsulException {
+    return sessions.asList(SessionJson.class).stream()
+        .sorted(Comparator.comparingLong(SessionJson::createIndex))
+        .flatMap(session -> holderOf(session).stream())
+        .distinct()
+        .toList();
+  }
+
+  private Optional<String> holderOf(SessionJson session) {
+    String member = session.name().substring(0, Math.max(0, session.name().lastIndexOf(':')));
+    return Optional.of(member)
+        .filter(name -> session.name().equals(NodeIdentity.sessionName(name)))
+        .filter(name -> session.node().equals(nodeName(name)));
+  }
+
+  private ConsulRequest staleRead(String... path) {
+    return ConsulRequest.get(servers.requestDeadline(), path).with(ReadConsistency.STALE);
+  }
+
+  /** Absent unless peers of this cluster may touch the node. */
+  private Optional<String> memberOf(NodeJson node) {
+    return Optional.ofNullable(node.meta().get("member"))
+        .filter(member -> own.cluster().equals(node.meta().get("gossip")))
+        .filter(member -> node.node().equals(nodeName(member)));
+  }
+
+  String nodeName(String member) {
+    return NodeIdentity.of(own.prefix(), member).name();
+  }
+
+  Pending<SessionState> sessionOf(String member) {
+    return fromLeader("session", member)
+        .map(
+            response -> {
+              if (response.headers().filteredByAcls()) {
+                return SessionState.HIDDEN;
+              }
+              return holders(response).contains(member) ? SessionState.HELD : SessionState.ENDED;
+            });
+  }
+
+  /**
+   * Reads a member's node; absent if there is none that peers of this cluster may touch. The check
+   * is read first, so if the member registers in between, the node's version shows that.
+   */
+  Pending<Optional<PeerRecord>> read(String member) {
+    String livenessId = NodeIdentity.livenessId(member);
+    return fromLeader("health", member)
+        .map(response -> response.asList(CheckJson.class))
+        .map(checks -> checks.stream().filter(one -> one.checkId().equals(livenessId)).findFirst())
+        .then(
+            liveness ->
+                fromLeader("catalog", member)
+                    .map(
+                        response ->
+                            Optional.of(response.as(NodeServicesJson.class).node())
+                                .filter(node -> memberOf(node).equals(Optional.of(member)))
+                                .map(node -> new PeerRecord(node, liveness))));
+  }
+
+  private Pending<ConsulResponse> fromLeader(String api, String member) {
+    return servers.send(
+        ConsulRequest.get(DEADLINE, api, "node", nodeName(member))
+            .with(ReadConsistency.CONSISTENT));
+  }
+
+  /**
+   * Turns the liveness critical unless it was written since it was read. That drops its definition,
+   * which the member writes again when it comes back.
+   */
+  Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
+    CheckJson dead = record.liveness().orElseThrow().withResult(HealthStatus.CRITICAL, reason);
+    return transact(TxnOpJson.compareAndSet(dead));
+  }
+
+  /** Removes the node with all that is on it, unless it was written since it was read. */
+  Pending<ConsulResponse> remove(PeerRecord record) {
+    return transact(TxnOpJson.compareAndDelete(record.node()));
+  }
+
+  private Pending<ConsulResponse> transact(TxnOpJson operation) {
+    return servers.send(ConsulRequest.put(DEADLINE, ConsulJson.write(List.of(operation)), "txn"));
+  }
+}

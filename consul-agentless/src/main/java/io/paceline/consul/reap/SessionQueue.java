@@ -1,0 +1,87 @@
+package io.paceline.consul.reap;
+
+import io.paceline.consul.client.ChangeWatch;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.status.ConsulException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a process without gossip when a peer has stopped, at a cost that does not depend on the
+ * number of peers. It is ZooKeeper's recipe for an election, on Consul's sessions.
+ *
+ * <p>The processes line up by the age of their sessions. The first watches the list of all
+ * sessions, and each other one watches only the session directly before its own. A new process
+ * joins at the end, so it changes nothing for the others. However many processes stop at once, the
+ * oldest survivor either was the first or has lost its predecessor, so it always notices. A process
+ * without a session stands behind all others and watches the first.
+ */
+final class SessionQueue implements AutoCloseable {
+  private static final List<String> ALL_SESSIONS = List.of("session", "list");
+
+  private final ServerGroup servers;
+  private final PeerNodes peers;
+  private final String self;
+  private final Runnable onEnded;
+
+  private int position;
+  private List<String> path = List.of();
+  private Set<String> watched = Set.of();
+  private @Nullable ChangeWatch watch;
+
+  /** The listener is called when a watched session ends. Its owner must then line up again. */
+  SessionQueue(ServerGroup servers, PeerNodes peers, String self, Runnable onEnded) {
+    this.servers = servers;
+    this.peers = peers;
+    this.self = self;
+    this.onEnded = onEnded;
+  }
+
+  /** Takes this process's place among the holders of sessions, which are sorted oldest first. */
+  void lineUp(List<String> holders) {
+    int own = holders.indexOf(self);
+    position = own >= 0 ? own : Math.max(1, holders.size());
+    List<String> next = ALL_SESSIONS;
+    watched = Set.copyOf(holders);
+    if (own != 0 && !holders.isEmpty()) {
+      String before = holders.get(Math.max(0, own - 1));
+      next = List.of("session", "node", peers.nodeName(before));
+      watched = Set.of(before);
+    }
+    if (watch == null || !next.equals(path)) {
+      close();
+      path = next;
+      watch = new ChangeWatch(servers, path, this::onSessions);
+    }
+  }
+
+  private void onSessions(ConsulResponse response) throws ConsulException {
+    Set<String> holders = Set.copyOf(peers.holders(response));
+    if (holders.containsAll(watched)) {
+      watched = holders;
+    } else {
+      close();
+      onEnded.run();
+    }
+  }
+
+  /** Returns how many processes stand before this one; 0 before it has lined up. */
+  int position() {
+    return position;
+  }
+
+  boolean isWatching() {
+    return watch != null;
+  }
+
+  /** Stops watching, until the next {@link #lineUp}. */
+  @Override
+  public void close() {
+    if (watch != null) {
+      watch.close();
+      watch = null;
+    }
+  }
+}

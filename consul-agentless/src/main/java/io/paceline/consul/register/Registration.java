@@ -1,0 +1,601 @@
+package io.paceline.consul.register;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ChangeWatch;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.Pending.Done;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
+import io.paceline.validation.DisplayText;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The engine that keeps this process's node in Consul's catalog as it should be (Consul:
+ * anti-entropy). It belongs to the thread of the servers' driver.
+ *
+ * <p>The node goes through the {@linkplain Stage stages} below. It starts unwanted, so a process
+ * that registers nothing writes nothing. The first service makes the engine claim the name, write
+ * the node with a critical liveness check, and open a session. Only then does the check pass. So a
+ * passing node without a session is one whose process has stopped, which readers and reapers rely
+ * on. A node that is lost, or that a peer has marked critical, is claimed and written again.
+ *
+ * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
+ * the latest wishes and runs those of the {@linkplain Task tasks} that are due. Each task fails
+ * alone, and is retried indefinitely with its own backoff. Only the renewal of the {@link Session}
+ * and a watch of the node's checks run beside the rounds.
+ *
+ * <p>Unchanged entries are not rewritten; only a comparison every 30 s ± 20 % detects their loss.
+ * It uses a stale read and confirms differences with the leader, because a follower may lack the
+ * last write. Other processes may have lost their entries too, so a repair waits for a random part
+ * of the time that {@code expectedProcesses} need at 100 writes per second.
+ */
+public final class Registration implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Registration.class);
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+  private static final long VERIFY_NANOS = 30 * SECOND;
+  private static final long LEFTOVER_NANOS = 10 * SECOND;
+  private static final long SPREAD_PER_PROCESS_NANOS = SECOND / 100;
+  private static final long SPREAD_MAX_NANOS = 30 * SECOND;
+  private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
+
+  /** Time for a write in progress to finish. If aborted, it could be applied after the removal. */
+  private static final long LAST_WRITE_NANOS = SECOND;
+
+  /** Shorter than usual, so that a leave has time to fail over past two servers that hang. */
+  private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
+
+  private enum Stage {
+    /** No node is wanted, but an earlier run may have left one that needs an owner. */
+    UNWANTED,
+    /** No node is wanted, and there is none. */
+    ABSENT,
+    /** The node is wanted. It may be missing, outdated, or belong to another process. */
+    UNCLAIMED,
+    /** The catalog has the node, but its liveness check does not pass yet. */
+    WRITTEN,
+    /** The node is alive in the catalog. */
+    ALIVE
+  }
+
+  /** Something that a round does if it is needed and its time has come. */
+  private final class Task {
+    final BooleanSupplier needed;
+    final Supplier<Pending<Done>> work;
+    final Backoff backoff =
+        Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    long dueAt = servers.nanoTime();
+    @Nullable ConsulException problem;
+
+    Task(BooleanSupplier needed, Supplier<Pending<Done>> work) {
+      this.needed = needed;
+      this.work = work;
+    }
+
+    void dueIn(long nanos) {
+      dueAt = servers.nanoTime() + nanos;
+    }
+
+    void dueNoLaterThan(long nanos) {
+      dueIn(Math.min(nanos, dueAt - servers.nanoTime()));
+    }
+
+    long waitNanos() {
+      return needed.getAsBoolean() ? Math.max(0, dueAt - servers.nanoTime()) : Long.MAX_VALUE;
+    }
+  }
+
+  private final ServerGroup servers;
+  private final RegistrationConfig config;
+  private final Runnable onRound;
+  private final OwnNode node;
+  private final NodeWriter writer;
+  private final NodeContent content;
+  private final Session session;
+  private final Alarm nextRound;
+  private final Subscription recoveries;
+
+  private final Task verify;
+  private final Task write;
+  private final Task openSession;
+  private final List<Task> tasks;
+
+  // The wishes, and events that the next round deals with.
+  private Map<String, ServiceInstance> wanted = Map.of();
+  private Map<String, ConsulToken> tokens = Map.of();
+  private String address;
+  private boolean nodeWanted;
+  private boolean sessionEnded;
+  private boolean hasNews;
+
+  private Stage stage = Stage.UNWANTED;
+  private long incarnation;
+  private Pending<Done> round = Pending.done();
+  private Runnable afterRound = () -> {};
+  private @Nullable ConsulException nodeRefusal; // in the last round
+  private @Nullable ChangeWatch livenessWatch;
+  private boolean closed;
+
+  /**
+   * Starts the engine. The constructor may be called on any thread.
+   *
+   * @param onRound called after each round, when the state may have changed
+   */
+  public Registration(ServerGroup servers, RegistrationConfig config, Runnable onRound) {
+    this.servers = servers;
+    this.config = config;
+    this.onRound = onRound;
+    this.address = config.address();
+    this.node = new OwnNode(config, servers::knowsField);
+    this.nodeWanted = node.isServers();
+    this.writer = new NodeWriter(servers, node, servers.requestDeadline());
+    this.content = new NodeContent(node, writer, servers.driver());
+    this.session = new Session(servers, node, config.sessionTtl(), this::onSessionEnded);
+    this.nextRound = new Alarm(servers.driver(), this::startRound);
+    this.verify = new Task(this::isWritten, this::verify);
+    this.write = new Task(this::hasSomethingToWrite, this::write);
+    this.openSession = new Task(() -> stage == Stage.WRITTEN, this::openSession);
+    this.tasks = List.of(verify, write, openSession);
+    this.recoveries = servers.onRecovery(() -> servers.driver().execute(this::onRecovery));
+    servers.driver().execute(this::start);
+  }
+
+  private void start() {
+    write.dueIn(spread(START_SPREAD_MAX_NANOS));
+    scheduleRound();
+  }
+
+  // Wishes and events.
+
+  /**
+   * Sets the desired instances.
+   *
+   * @param instances by ID
+   * @param ownTokens the tokens for their writes and their removal, by ID
+   */
+  public void want(Map<String, ServiceInstance> instances, Map<String, ConsulToken> ownTokens) {
+    wanted = new LinkedHashMap<>(instances);
+    tokens = new LinkedHashMap<>(ownTokens);
+    nodeWanted |= !instances.isEmpty();
+    for (Task task : tasks) { // a caller may wait for the verdict on its instance
+      if (task.problem != null && isRefusal(task.problem)) {
+        task.dueNoLaterThan(SECOND);
+      }
+    }
+    onNews();
+  }
+
+  /** Registers the node even if it has no service. */
+  public void wantNode() {
+    nodeWanted = true;
+    onNews();
+  }
+
+  /**
+   * Sets the node's desired address. The node is then claimed and written again, which keeps its
+   * session and its services. The servers do that themselves for a member of their LAN pool.
+   */
+  public void wantAddress(String value) {
+    address = value;
+    onNews();
+  }
+
+  private void onSessionEnded() {
+    sessionEnded = true;
+    onNews();
+  }
+
+  /**
+   * Ends all backoffs, and compares the node: readers trust the catalog again, which has missed
+   * changes or lost its data.
+   */
+  private void onRecovery() {
+    long soon = spread(SPREAD_MAX_NANOS);
+    tasks.forEach(task -> task.dueNoLaterThan(soon));
+    content.retryAt(servers.nanoTime() + soon);
+    scheduleRound();
+  }
+
+  /** A real server keeps the session when a peer marks the node, so a renewal does not tell. */
+  private void onChecks(ConsulResponse response) throws ConsulException {
+    if (stage == Stage.ALIVE
+        && verify.problem == null
+        && node.isLivenessLost(response.asList(CheckJson.class))) {
+      verify.dueIn(0);
+      scheduleRound();
+    }
+  }
+
+  private void onNews() {
+    hasNews = true;
+    scheduleRound();
+  }
+
+  // Rounds.
+
+  private void scheduleRound() {
+    if (closed || round.isOpen()) {
+      return;
+    }
+    long wait = hasNews ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
+    if (wait > 0 && write.needed.getAsBoolean()) {
+      long itemWait = isWritten() ? content.waitNanos() : 0;
+      wait = Math.min(wait, Math.max(write.waitNanos(), itemWait));
+    }
+    if (wait != Long.MAX_VALUE) {
+      nextRound.set(wait);
+    }
+  }
+
+  private void startRound() {
+    round = Pending.done().thenRun(this::takeNews).then(done -> Pending.forEach(tasks, this::run));
+    round.onResult(done -> endRound(), bug -> endRound());
+  }
+
+  private void takeNews() {
+    hasNews = false;
+    nodeRefusal = null;
+    content.want(wanted.values());
+    tokens.forEach(content::useToken);
+    if (nodeWanted && (stage == Stage.UNWANTED || stage == Stage.ABSENT)) {
+      stage = Stage.UNCLAIMED;
+      write.problem = null;
+    }
+    if (!address.equals(node.address())) {
+      node.moveTo(address);
+      stage = isWritten() && !node.isServers() ? Stage.UNCLAIMED : stage;
+    }
+    if (sessionEnded) {
+      loseNode();
+    }
+  }
+
+  private Pending<Done> run(Task task) {
+    if (closed || task.waitNanos() > 0) {
+      return Pending.done();
+    }
+    return Pending.done()
+        .then(start -> task.work.get())
+        .thenRun(
+            () -> {
+              task.backoff.reset();
+              task.problem = null;
+            })
+        .recover(e -> Pending.done().thenRun(() -> onFailure(task, e)));
+  }
+
+  /** A refusal is retried at the longest interval, because it lasts until an operator acts. */
+  private void onFailure(Task task, ConsulException e) {
+    if (stage != Stage.UNWANTED && tasks.stream().allMatch(one -> one.problem == null)) {
+      log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
+    }
+    task.problem = e;
+    task.dueIn(isRefusal(e) ? verifyInterval() : Math.max(1, task.backoff.nextNanos()));
+    if (isRefusal(e) && stage != Stage.ALIVE) {
+      nodeRefusal = e;
+    }
+  }
+
+  private static boolean isRefusal(ConsulException e) {
+    return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+  }
+
+  private void endRound() {
+    content.forgetObsolete();
+    for (Task task : tasks) {
+      if (task.problem != null && !task.needed.getAsBoolean()) {
+        task.problem = null;
+      }
+    }
+    scheduleRound();
+    afterRound.run();
+    onRound.run();
+  }
+
+  private boolean isWritten() {
+    return stage == Stage.WRITTEN || stage == Stage.ALIVE;
+  }
+
+  // Writing.
+
+  private boolean hasSomethingToWrite() {
+    return isWritten() ? content.waitNanos() != Long.MAX_VALUE : stage != Stage.ABSENT;
+  }
+
+  private Pending<Done> write() {
+    return switch (stage) {
+      case UNWANTED, ABSENT -> lookForEarlierNode();
+      case UNCLAIMED -> writeNode().then(done -> content.write());
+      case WRITTEN, ALIVE -> content.write();
+    };
+  }
+
+  /** Peers leave the node of a running member alone, so its old services would stay for good. */
+  private Pending<Done> lookForEarlierNode() {
+    return writer
+        .readNode(ReadConsistency.STALE)
+        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
+        .recover(e -> isRefusal(e) ? Pending.of(false) : Pending.failed(e))
+        .then(
+            found -> {
+              stage = found ? Stage.UNCLAIMED : Stage.ABSENT;
+              return Pending.done();
+            });
+  }
+
+  private Pending<Done> writeNode() {
+    verify.dueIn(verifyInterval());
+    return claim(writer)
+        .then(this::dropLeftovers)
+        .then(done -> node.isServers() ? Pending.done() : content.writeNode(incarnation))
+        .thenRun(() -> stage = node.isServers() ? Stage.ALIVE : Stage.WRITTEN);
+  }
+
+  /**
+   * Checks whether the node belongs to an earlier run, which is replaced, or to another process.
+   * The result has the IDs of the services that it has.
+   */
+  private Pending<Set<String>> claim(NodeWriter reader) {
+    return reader
+        .readNode(ReadConsistency.CONSISTENT)
+        .then(
+            stored -> {
+              NodeJson found = stored.node();
+              boolean exists = !found.node().isEmpty();
+              requireOurs(exists, found);
+              incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
+              return (exists && !node.isServers() ? isLivenessPassing(reader) : Pending.of(false))
+                  .map(
+                      passing -> {
+                        node.setPassing(passing);
+                        return stored.services().keySet();
+                      });
+            });
+  }
+
+  private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
+    if (node.isServers() && !exists) {
+      throw new ConsulException(
+          Kind.NOT_FOUND,
+          "Consul's servers have not yet seen node " + node.name() + " join their LAN pool");
+    }
+    if (exists && !node.isOurs(found.id(), found.meta())) {
+      String cluster = found.meta().get("gossip");
+      String owner =
+          cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
+      throw new ConsulException(
+          Kind.DENIED,
+          "node %s belongs to another process%s; not changing it".formatted(node.name(), owner));
+    }
+  }
+
+  /**
+   * Deals with the services that a claimed node has, and that are no longer wanted. On a dead node
+   * they must go before it is alive again. On one that has stayed alive through a restart, their
+   * applications get a short time to register them again.
+   */
+  private Pending<Done> dropLeftovers(Set<String> found) {
+    List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
+    if (leftovers.isEmpty()) {
+      return Pending.done();
+    }
+    Pending<Boolean> stayedAlive =
+        node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(node.isServers());
+    return stayedAlive.then(
+        alive ->
+            alive
+                ? Pending.done().thenRun(() -> verify.dueIn(LEFTOVER_NANOS))
+                : content.remove(leftovers));
+  }
+
+  // The session.
+
+  private Pending<Done> openSession() {
+    return session
+        .open()
+        .then(
+            isNew ->
+                isLivenessPassing(writer)
+                    .then(passing -> passing ? Pending.done() : turnPassing(isNew)))
+        .thenRun(this::onAlive);
+  }
+
+  /**
+   * Only the creation of a session turns its check passing. If that has not happened, the servers
+   * are too old for such checks, and have ignored the field.
+   */
+  private Pending<Done> turnPassing(boolean sessionIsNew) {
+    if (node.isSessionBacked() && !sessionIsNew) {
+      return session
+          .destroy()
+          .then(done -> session.open())
+          .then(isNew -> isLivenessPassing(writer))
+          .then(passing -> passing ? Pending.done() : turnPassing(true));
+    }
+    servers.dropField("SessionName");
+    node.setPassing(true);
+    return writer.writeNode(incarnation, null);
+  }
+
+  private Pending<Boolean> isLivenessPassing(NodeWriter reader) {
+    return reader
+        .readChecks(ReadConsistency.CONSISTENT)
+        .map(
+            found -> {
+              if (node.isPassingByOwnWord(found)) { // readers would trust a check of type "session"
+                servers.dropField("SessionName");
+              }
+              return !node.isLivenessLost(found);
+            });
+  }
+
+  private void onAlive() {
+    stage = Stage.ALIVE;
+    if (livenessWatch == null && !closed) {
+      livenessWatch =
+          new ChangeWatch(servers, List.of("health", "node", node.name()), this::onChecks);
+    }
+  }
+
+  // Comparing.
+
+  private Pending<Done> verify() {
+    verify.dueIn(verifyInterval());
+    return drift(ReadConsistency.STALE)
+        .then(seen -> seen.isNone() ? Pending.of(seen) : drift(ReadConsistency.CONSISTENT))
+        .then(confirmed -> Pending.done().thenRun(() -> repair(confirmed)));
+  }
+
+  /** While the session is being opened, the liveness check is not expected to pass. */
+  private Pending<Drift> drift(ReadConsistency consistency) {
+    return content
+        .drift(incarnation, consistency)
+        .map(drift -> stage == Stage.ALIVE ? drift : drift.withoutLiveness());
+  }
+
+  private void repair(Drift drift) {
+    if (drift.isNone()) {
+      return;
+    }
+    log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
+    if (drift.nodeLost() || drift.livenessLost()) {
+      loseNode();
+    }
+    content.onDrift(drift); // nothing is removed before the node is claimed again
+  }
+
+  /** Schedules a full rewrite with a higher incarnation, which refutes the failure. */
+  private void loseNode() {
+    stage = Stage.UNCLAIMED;
+    sessionEnded = false;
+    session.forget();
+    content.onNodeLost();
+    write.dueIn(spread(SPREAD_MAX_NANOS));
+  }
+
+  private long spread(long most) {
+    long needed = config.expectedProcesses() * SPREAD_PER_PROCESS_NANOS;
+    return servers.random().nextLong(Math.min(needed, most) + 1);
+  }
+
+  private long verifyInterval() {
+    return VERIFY_NANOS * 4 / 5 + servers.random().nextLong(VERIFY_NANOS * 2 / 5);
+  }
+
+  // The end.
+
+  /**
+   * Stops, and takes the node out of the catalog in one Raft entry, which ends the session too. A
+   * node that the servers keep goes when its member leaves the pool; what is on it goes here. It
+   * fails if the node belongs to another process.
+   */
+  public Pending<Done> leave() {
+    stop();
+    Pending<Done> quiet = new Pending<>();
+    if (round.isOpen()) {
+      afterRound = () -> quiet.complete(Done.DONE);
+      servers.driver().schedule(LAST_WRITE_NANOS, afterRound);
+    } else {
+      quiet.complete(Done.DONE);
+    }
+    return quiet.thenRun(this::close).then(done -> remove());
+  }
+
+  private Pending<Done> remove() {
+    NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
+    if (node.isServers()) {
+      return content.removeAll(last);
+    }
+    return switch (stage) {
+      case UNWANTED, ABSENT -> Pending.done();
+      case UNCLAIMED -> claim(last).then(services -> last.removeNode());
+      case WRITTEN, ALIVE -> last.removeNode();
+    };
+  }
+
+  private void stop() {
+    closed = true;
+    nextRound.cancel();
+    recoveries.close();
+    if (livenessWatch != null) {
+      livenessWatch.close();
+    }
+  }
+
+  /** Stops without another request. The node stays until its session ends. */
+  @Override
+  public void close() {
+    stop();
+    round.cancel();
+    session.forget();
+  }
+
+  // The state after a round.
+
+  /** Returns whether the catalog has this instance, in just this form, on a node that is alive. */
+  public boolean has(ServiceInstance instance) {
+    return hasNode() && content.isWanted(instance) && content.isWritten(instance.id());
+  }
+
+  /** Returns whether the node is alive in the catalog. */
+  public boolean hasNode() {
+    return stage == Stage.ALIVE && !sessionEnded;
+  }
+
+  /** Returns whether the catalog has all that is wanted, which may be nothing. */
+  public boolean isComplete() {
+    return nodeWanted
+        ? hasNode() && wanted.values().stream().allMatch(this::has)
+        : stage == Stage.ABSENT;
+  }
+
+  /** Returns whether the catalog is known to lack the instance with this ID. */
+  public boolean hasNothingOf(String id) {
+    return !content.isPresent(id);
+  }
+
+  /** Returns why the servers deny or reject this instance or its node. It is retried anyway. */
+  public Optional<ConsulException> refusal(ServiceInstance instance) {
+    return content
+        .refusal(instance.id())
+        .or(() -> Optional.ofNullable(nodeRefusal))
+        .filter(refusal -> !hasNews && content.isWanted(instance)); // a new token may help
+  }
+
+  /** Returns what keeps the catalog from having everything, if anything does. */
+  public Optional<String> problem() {
+    return tasks.stream()
+        .flatMap(task -> Optional.ofNullable(task.problem).stream())
+        .map(problem -> String.valueOf(problem.getMessage()))
+        .findFirst()
+        .or(content::problem);
+  }
+
+  /** Returns how often the node has been claimed. */
+  public long incarnation() {
+    return incarnation;
+  }
+}

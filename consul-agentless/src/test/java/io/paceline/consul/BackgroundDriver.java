@@ -1,0 +1,93 @@
+package io.paceline.consul;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.client.ConsulDriver;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Runs a model of Consul on a thread of its own, for tests of code that blocks or has threads. */
+public final class BackgroundDriver implements ConsulDriver {
+  public final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  public final VirtualDriver process = new VirtualDriver(consul, 1);
+
+  private final ServerGroup servers = new ServerGroup(process.servers().config(), this);
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private volatile boolean closed;
+
+  /** Starts the thread, and returns the client for the model's servers. */
+  public ServerGroup start() {
+    OwnedThreads.daemon("background-driver", this::run).start();
+    return servers;
+  }
+
+  private void run() {
+    while (!closed) {
+      run(
+          () -> {
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+              process.execute(task);
+            }
+            consul.time().runFor(Duration.ofMillis(20));
+          });
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  /** Runs an action on the model, while its time stands still. */
+  public synchronized void run(Runnable action) {
+    action.run();
+  }
+
+  /** Reads from the model, while its time stands still. */
+  public synchronized <T> T get(Supplier<T> read) {
+    return read.get();
+  }
+
+  @Override
+  public long nanoTime() {
+    return process.nanoTime();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return process.random();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+  }
+
+  @Override
+  public Subscription schedule(long delayNanos, Runnable task) {
+    return process.schedule(delayNanos, task);
+  }
+
+  @Override
+  public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
+    return process.send(server, request);
+  }
+
+  @Override
+  public Pending<List<String>> resolve(String host) {
+    return process.resolve(host);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
