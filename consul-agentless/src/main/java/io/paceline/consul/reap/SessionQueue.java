@@ -51,7 +51,7 @@ final class SessionQueue implements AutoCloseable {
       watched = Set.of(before);
     }
     if (watch == null || !next.equals(path)) {
-      close();
+      stopWatching();
       path = next;
       watch = new ChangeWatch(servers, path, this::onSessions);
     }
@@ -62,12 +62,12 @@ final class SessionQueue implements AutoCloseable {
     if (holders.containsAll(watched)) {
       watched = holders;
     } else {
-      close();
+      stopWatching();
       onEnded.run();
     }
   }
 
-  /** Returns how many processes stand before this one; 0 before it has lined up. */
+  /** Returns how many processes stand before this one; 0 unless it has lined up. */
   int position() {
     return position;
   }
@@ -76,9 +76,14 @@ final class SessionQueue implements AutoCloseable {
     return watch != null;
   }
 
-  /** Stops watching, until the next {@link #lineUp}. */
+  /** Leaves the queue, until the next {@link #lineUp}. */
   @Override
   public void close() {
+    position = 0;
+    stopWatching();
+  }
+
+  private void stopWatching() {
     if (watch != null) {
       watch.close();
       watch = null;
