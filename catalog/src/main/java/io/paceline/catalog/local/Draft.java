@@ -53,6 +53,11 @@ final class Draft implements RegistryDraft {
     return changed;
   }
 
+  /** See {@link FairShares#require}. */
+  void requireFairShares() {
+    FairShares.require(before, changed);
+  }
+
   // Reading.
 
   @Override

@@ -152,7 +152,7 @@ record LocalService(
     }
   }
 
-  private static int chars(Map<String, String> definition) {
+  static int chars(Map<String, String> definition) {
     return definition.entrySet().stream()
         .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
         .sum();

@@ -28,6 +28,22 @@ public record OriginRegistry(ServiceRegistry registry, Origin.Kind kind) {
     return registry.change(draft -> change.apply(((Draft) draft).from(origin)));
   }
 
+  /**
+   * Like {@link #change(String, Function)}, for a client that may register only some services. The
+   * change fails with an {@link IllegalArgumentException} if that client would hold more of the
+   * registry's room than it leaves free.
+   */
+  public <T> CompletableFuture<T> changeWithinShare(
+      String name, Function<? super RegistryDraft, T> change) {
+    return change(
+        name,
+        draft -> {
+          T result = change.apply(draft);
+          ((Draft) draft).requireFairShares();
+          return result;
+        });
+  }
+
   /** Returns a service of any origin by its ID. */
   public Optional<RegisteredService> service(String id) {
     return registry.service(id);

@@ -169,7 +169,8 @@ public final class UpdateProcessor implements AutoCloseable {
   /** Completes when queries see the update. */
   private CompletableFuture<Result> apply(UpdateRequest request) {
     return new OriginRegistry(registry, Origin.Kind.DNS_UPDATE)
-        .change(draft -> new UpdateTransaction(request, published(request.domain()), draft).apply())
+        .changeWithinShare(
+            "", draft -> new UpdateTransaction(request, published(request.domain()), draft).apply())
         .thenCompose(renewed -> request.lease().confirm(renewed, registry))
         .thenCompose(confirmed -> catalog.source().caughtUp())
         .thenApply(

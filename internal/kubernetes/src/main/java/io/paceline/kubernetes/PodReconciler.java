@@ -145,7 +145,8 @@ final class PodReconciler {
   private List<String> register(Map<PodService, ServiceInstance> changed) {
     Map<PodService, CompletableFuture<?>> changes = new HashMap<>();
     for (PodService service : changed.keySet()) {
-      changes.put(service, registry.change(service.pod().uid(), draft -> put(draft, service)));
+      String uid = service.pod().uid();
+      changes.put(service, registry.changeWithinShare(uid, draft -> put(draft, service)));
     }
     List<String> failed = new ArrayList<>();
     changed.forEach(

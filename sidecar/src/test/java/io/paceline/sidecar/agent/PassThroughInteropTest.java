@@ -234,7 +234,8 @@ class PassThroughInteropTest {
         "/v1/acl/policy",
         """
         {"Name":"host","Rules":"service_prefix \\"\\" {policy=\\"read\\"} \
-        node_prefix \\"\\" {policy=\\"write\\"} session_prefix \\"\\" {policy=\\"write\\"}"}""");
+        node_prefix \\"\\" {policy=\\"write\\"} session_prefix \\"\\" {policy=\\"write\\"}"}\
+        """);
     String host = UUID.randomUUID().toString();
     consul.put(
         "/v1/acl/token",
@@ -289,7 +290,7 @@ class PassThroughInteropTest {
     Path file =
         Files.writeString(
             Files.createTempFile(directory, "http", ""),
-            HttpTokens.line("app", secret, Rights.parse("read,register:app")));
+            HttpTokens.line("app", secret, Rights.parse("read,register:*")));
     try (Agent guarded =
         Agents.start(
             "guarded",

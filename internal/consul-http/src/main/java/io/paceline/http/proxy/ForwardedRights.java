@@ -23,11 +23,16 @@ final class ForwardedRights {
     }
     String path = call.path();
     call.require(path.startsWith("/v1/query") ? Right.OPERATE : Right.REGISTER);
+    if (call.caller().identity().rights().coversAllServices()) {
+      return;
+    }
     // An ID may belong to any service when the write arrives at Consul.
-    if (!call.caller().identity().rights().coversAllServices()
-        && (path.startsWith("/v1/catalog/")
-            || (path.equals("/v1/txn") && !hasOnlyKeys(call.body())))) {
+    if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
       throw call.refuse("lacks the right register:*");
+    }
+    // With the default token, it could change the keys and destroy the sessions of other services.
+    if (call.aclToken().isEmpty()) {
+      throw call.refuse("needs a Consul token of its own for this write, or the right register:*");
     }
   }
 

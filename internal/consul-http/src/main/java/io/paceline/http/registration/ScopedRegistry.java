@@ -55,15 +55,19 @@ public final class ScopedRegistry {
   /** See {@link ServiceRegistry#change}. The audit log gets the records that it writes. */
   public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
     String token = call.caller().identity().tokenName().orElse("");
-    return new OriginRegistry(registry, Origin.Kind.HTTP)
-        .change(
-            token,
-            draft -> {
-              ScopedDraft scoped = new ScopedDraft(draft);
-              T result = change.apply(scoped);
-              call.caller().changes(String.join(", ", scoped.written));
-              return result;
-            });
+    Function<RegistryDraft, T> checked =
+        draft -> {
+          ScopedDraft scoped = new ScopedDraft(draft);
+          T result = change.apply(scoped);
+          call.caller().changes(String.join(", ", scoped.written));
+          return result;
+        };
+    OriginRegistry http = new OriginRegistry(registry, Origin.Kind.HTTP);
+    return isLimited() ? http.changeWithinShare(token, checked) : http.change(token, checked);
+  }
+
+  private boolean isLimited() {
+    return !rights.coversAllServices() || restriction.isPresent();
   }
 
   /** See {@link ServiceRegistry#report}. The audit log gets it only if the status changes. */
@@ -179,7 +183,7 @@ public final class ScopedRegistry {
       Optional<RegisteredService> before = admit(id);
       step.run();
       RegisteredService after = admit(id).orElseThrow();
-      if (!rights.coversAllServices() || restriction.isPresent()) {
+      if (isLimited()) {
         requireOwnIds(before.map(RegisteredService::instance), after.instance());
       }
     }

@@ -12,7 +12,11 @@ public final class TestClient implements AuditLog {
   private final Identity identity;
 
   public TestClient(String rights) {
-    identity = Identity.ofToken("t", Rights.parse(rights));
+    this("t", rights);
+  }
+
+  public TestClient(String name, String rights) {
+    identity = Identity.ofToken(name, Rights.parse(rights));
   }
 
   /** See {@link TestAgent#call}. */

@@ -25,11 +25,14 @@ class ForwardedRightsTest {
           read              | PUT    | kv/a               | {}                                       | 403
           read              | DELETE | kv/a               | {}                                       | 403
           read              | PUT    | session/destroy/a  | {}                                       | 403
-          read,register:web | PUT    | kv/a               | {}                                       | 500
-          read,register:web | PUT    | txn                | [{'kv': {'Verb': 'set'}, 'Node': null}]  | 500
-          read,register:web | PUT    | txn                | [{'KV': {}}, {'service': {}}]            | 403
-          read,register:web | PUT    | txn                | [{'Check': {}, 'Check': null}]           | 403
-          read,register:web | PUT    | txn                | [null, {'Node': {}}]                     | 403
+          read,register:web | PUT    | kv/a?token=own     | {}                                       | 500
+          read,register:web | PUT    | kv/a               | {}                                       | 403
+          read,register:web | PUT    | session/destroy/a  | {}                                       | 403
+          read,register:*   | PUT    | kv/a               | {}                                       | 500
+          read,register:web | PUT    | txn?token=own      | [{'kv': {'Verb': 'set'}, 'Node': null}]  | 500
+          read,register:web | PUT    | txn?token=own      | [{'KV': {}}, {'service': {}}]            | 403
+          read,register:web | PUT    | txn?token=own      | [{'Check': {}, 'Check': null}]           | 403
+          read,register:web | PUT    | txn?token=own      | [null, {'Node': {}}]                     | 403
           read,register:web | PUT    | catalog/register   | {'Service': {'Service': 'web'}}          | 403
           read,register:web | PUT    | catalog/deregister | {}                                       | 403
           read,register:*   | PUT    | txn                | [{'Service': {}}]                        | 500
