@@ -41,9 +41,9 @@ final class InitSystem implements AutoCloseable {
             Path.of(System.getProperty("java.home"), "bin", "java")));
   }
 
-  /** The same without Paceline; the package is at {@code /opt/paceline.deb}, not installed. */
-  static InitSystem withPackage(Path directory, Path deb) throws IOException {
-    return start(directory, List.of(deb));
+  /** The same without Paceline; the package is at {@code /opt/paceline.deb} or {@code .gz}. */
+  static InitSystem withPackage(Path directory, Path file) throws IOException {
+    return start(directory, List.of(file));
   }
 
   private static InitSystem start(Path directory, List<Path> files) throws IOException {

@@ -101,7 +101,7 @@ class LauncherIT {
               () ->
                   assertThat(PacelineJar.finish(kdig).out())
                       .isEqualToIgnoringWhitespace("127.0.0.1"));
-      assertThat(agent.log()).contains("reloaded TLS files");
+      agent.awaitLog("reloaded TLS files");
     }
   }
 
@@ -187,6 +187,39 @@ class LauncherIT {
       sh(host, "dpkg --purge paceline");
       assertThat(installedFiles(host).lines())
           .containsExactly("/etc/paceline", "/etc/paceline/keyring.json");
+    }
+  }
+
+  @Test
+  void tarball_is_installed_upgraded_and_rolled_back_beside_a_running_agent() throws IOException {
+    Result built =
+        PacelineJar.finish(
+            new ProcessBuilder(
+                "../deploy/tarball/build", directory + "/paceline", directory.toString()));
+    assertThat(built.exitCode()).as(built.err()).isZero();
+    Path logs = Files.createDirectory(directory.resolve("tarball"));
+    try (InitSystem host = InitSystem.withPackage(logs, Path.of(built.out().strip()))) {
+      sh(host, "cd /tmp && tar -xzf /opt/paceline.gz && paceline/install");
+      assertThat(host.property("ActiveState")).isEqualTo("inactive");
+      sh(host, "echo 'node: packaged' >/etc/paceline/paceline.yaml");
+      sh(host, "systemctl enable --now paceline");
+      sh(host, "JDK_JAVA_OPTIONS=-Xshare:on paceline register --name web --port 80");
+      String first = sh(host, "readlink /opt/paceline");
+
+      sh(host, "echo '# another version' >>/tmp/paceline/systemd/paceline.service");
+      sh(host, "echo 'no-such-option: 1' >>/etc/paceline/paceline.yaml");
+      String process = host.property("MainPID");
+      assertThat(host.run("/tmp/paceline/install").err()).contains("was not changed");
+      assertThat(host.property("MainPID")).isEqualTo(process);
+      assertThat(sh(host, "readlink /opt/paceline")).isEqualTo(first);
+
+      sh(host, "sed -i /no-such-option/d /etc/paceline/paceline.yaml && /tmp/paceline/install");
+      assertThat(host.property("MainPID")).isNotEqualTo(process);
+      assertThat(sh(host, "readlink /opt/paceline")).isNotEqualTo(first);
+
+      sh(host, "/opt/paceline.previous/install");
+      assertThat(sh(host, "readlink /opt/paceline")).isEqualTo(first);
+      assertThat(sh(host, "paceline services")).contains("web");
     }
   }
 
