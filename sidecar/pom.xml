@@ -109,7 +109,6 @@
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -126,7 +125,7 @@
       <!-- For "paceline tls" only. Optional, so that dependent modules do not get it. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
-      <version>1.84</version>
+      <version>1.86</version>
       <optional>true</optional>
     </dependency>
   </dependencies>

@@ -2,3 +2,4 @@
 bind: 0.0.0.0:7946
 join: [seed-1.example.net, seed-2.example.net]
 key-file: /etc/paceline/keyring.json
+service-dir: /etc/paceline/services

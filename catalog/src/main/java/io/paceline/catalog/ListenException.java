@@ -19,7 +19,9 @@ public final class ListenException extends BindException {
     /** The port for other datacenters. */
     WAN,
     /** The port of DNS over TLS. */
-    DNS_OVER_TLS
+    DNS_OVER_TLS,
+    /** The agent's port for metrics and probes. */
+    METRICS
   }
 
   private final Protocol protocol;
@@ -32,6 +34,7 @@ public final class ListenException extends BindException {
             .formatted(
                 switch (protocol) {
                   case GOSSIP -> "gossip";
+                  case METRICS -> "metrics";
                   case DNS_OVER_TLS -> "DNS over TLS";
                   default -> protocol;
                 },

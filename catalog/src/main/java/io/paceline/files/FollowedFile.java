@@ -56,6 +56,25 @@ public final class FollowedFile<T> implements Supplier<T> {
    */
   public <C> FollowedFile(String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime)
       throws IOException {
+    this(what, source, parser, nanoTime, firstVersion(source, parser));
+  }
+
+  /** Follows files that may be unusable at first. Until they are usable, the value is this one. */
+  public static <C, T> FollowedFile<T> orElse(
+      T fallback, String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime) {
+    try {
+      return new FollowedFile<>(what, source, parser, nanoTime);
+    } catch (IOException e) {
+      FollowedFile<T> file =
+          new FollowedFile<>(what, source, parser, nanoTime, new Version<>(e, fallback));
+      file.loggedProblem = e.getMessage();
+      log.error("continuing without {} until it is corrected: {}", what, e.getMessage());
+      return file;
+    }
+  }
+
+  private <C> FollowedFile(
+      String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime, Version<T> first) {
     this.what = what;
     this.nextVersion =
         last -> {
@@ -66,7 +85,7 @@ public final class FollowedFile<T> implements Supplier<T> {
         };
     this.nanoTime = nanoTime;
     this.readNanos = new AtomicLong(nanoTime.getAsLong());
-    this.version = firstVersion(source, parser);
+    this.version = first;
   }
 
   /** A renewal replaces one file after the other, so the first read may have mixed two versions. */

@@ -41,6 +41,20 @@ public final class LoadedFiles {
     return file;
   }
 
+  /** Like {@link #follow}, but a file that is unusable at first has the fallback as its value. */
+  public <C, T> Supplier<T> followOrElse(
+      T fallback,
+      Setting<?> setting,
+      String what,
+      FollowedFile.Source<C> source,
+      Function<C, T> parser) {
+    FollowedFile<T> file =
+        FollowedFile.orElse(
+            fallback, what, source, content -> parse(what, content, parser), System::nanoTime);
+    secrets.put(setting.name(), file);
+    return file;
+  }
+
   private static <C, T> T parse(String what, C content, Function<C, T> parser)
       throws KeyFileException {
     try {

@@ -1,6 +1,7 @@
 package io.paceline.sidecar;
 
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.sidecar.log.AgentLog;
 import java.io.File;
 import java.util.List;
 
@@ -10,7 +11,16 @@ public final class Main {
 
   public static void main(String[] args) {
     tuneLibraries();
-    System.exit(PacelineCommand.run(List.of(args)));
+    if (args.length > 0 && args[0].equals("agent")) {
+      AgentLog.writeInBackground();
+    }
+    int status;
+    try {
+      status = PacelineCommand.run(List.of(args));
+    } finally {
+      AgentLog.flush();
+    }
+    System.exit(status);
   }
 
   /** For a small process that starts often. Properties set with {@code -D} take precedence. */

@@ -624,6 +624,12 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   // Calls from other threads.
 
+  /** Completes when the registry's thread has run a task. It does not wait for the disk. */
+  public CompletableFuture<Void> ping() {
+    Call<Void> call = new Call<>(draft -> null);
+    return submit(call, () -> call.complete(null));
+  }
+
   /** Runs a task on the timer's thread; completes when readers see what it published. */
   private CompletableFuture<Void> runUntilPublished(Runnable task) {
     Call<Void> call = new Call<>(draft -> null);

@@ -7,6 +7,7 @@ import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * The state that survives a restart, in a directory that only this node uses:
  *
  * <pre>
+ * node           the name of the node that the directory belongs to
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
@@ -118,6 +121,41 @@ final class DataDirectory implements AutoCloseable {
       return lock != null;
     } catch (OverlappingFileLockException e) {
       return false; // locked by a node in this JVM
+    }
+  }
+
+  /**
+   * Records that the directory belongs to this node. If it belonged to another one, it is probably
+   * a copy, as in a machine image. The stored services then run on the other node's host, so they
+   * are set aside and not published.
+   *
+   * @throws DataDirectoryException if they could not be set aside
+   */
+  void claim(String nodeName) throws IOException {
+    AtomicFile node = new AtomicFile(directory.resolve("node"));
+    Optional<String> former = readLines(node, SMALL_BYTES_MAX, line -> line).stream().findFirst();
+    String encoded = URLEncoder.encode(nodeName, StandardCharsets.UTF_8); // fits on one line
+    if (former.filter(encoded::equalsIgnoreCase).isPresent()) {
+      return;
+    }
+    if (former.isPresent() && Files.exists(registrations.path())) {
+      Path aside = directory.resolve("registrations.former");
+      try {
+        Files.move(registrations.path(), aside, StandardCopyOption.REPLACE_EXISTING);
+      } catch (IOException e) {
+        throw unusable(directory, registrations.path(), e);
+      }
+      LOG.warn(
+          "data directory {} belonged to the node {}; its services were moved to {} and are not"
+              + " registered, because the directory may be a copy",
+          directory,
+          former.get(),
+          aside.getFileName());
+    }
+    try {
+      node.write(CheckedLines.format(List.of(encoded)));
+    } catch (IOException e) { // a full disk does not prevent a start
+      LOG.warn("could not write {}; retrying at the next start: {}", node.path(), e.toString());
     }
   }
 

@@ -7,6 +7,7 @@ import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,6 +61,14 @@ public final class NodeStore implements AutoCloseable {
   public static NodeStore open(String nodeName, Optional<Path> directory) throws IOException {
     @Nullable DataDirectory opened =
         directory.isPresent() ? DataDirectory.open(directory.get()) : null;
+    if (opened != null) {
+      try {
+        opened.claim(nodeName);
+      } catch (IOException e) {
+        opened.close();
+        throw e;
+      }
+    }
     return new NodeStore(nodeName, opened);
   }
 
@@ -146,8 +155,10 @@ public final class NodeStore implements AutoCloseable {
   }
 
   private static IOException notStored(IOException e) {
+    // The message of a NoSuchFileException is only a path.
+    String reason = e instanceof NoSuchFileException ? "it no longer exists" : e.getMessage();
     return new IOException(
-        "could not write to the data directory; nothing was changed: " + e.getMessage(), e);
+        "could not write to the data directory; nothing was changed: " + reason, e);
   }
 
   public void keepDatacenters(List<String> lines) {

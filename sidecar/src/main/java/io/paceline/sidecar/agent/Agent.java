@@ -2,9 +2,9 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
+import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
-import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
@@ -18,15 +18,17 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.ConsulAcls;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
+import io.paceline.http.routing.Router;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
 import io.paceline.kubernetes.PodsConfig;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.AgentlessConfig;
-import io.paceline.settings.LoadedFiles;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
+import io.paceline.sidecar.api.LivenessApi;
 import io.paceline.sidecar.api.MetricsApi;
 import io.paceline.sidecar.api.MonitorApi;
 import io.paceline.sidecar.api.OverviewApi;
@@ -48,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,9 @@ public final class Agent implements AutoCloseable {
   /** The longest wait for the leave broadcast, which normally takes one or two seconds. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(8);
 
+  /** A thread that runs no task for this long is stuck. Most pauses of the JVM are shorter. */
+  private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
+
   private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
   private final Parts parts = new Parts();
@@ -73,35 +77,41 @@ public final class Agent implements AutoCloseable {
   private final Paceline paceline;
   private final Optional<Duration> restartGrace;
   private final AgentPods pods;
-  private final LoadedFiles loadedFiles;
-  private final Optional<DefinedServices> defined;
+  private final AgentFiles files;
+  private final MetricsApi metricsApi;
+  private final LivenessApi liveness;
   private final HttpApi api;
   private final CertificateMonitor certificates;
   private final HttpServer http;
+  private final Optional<HttpServer> metricsServer;
 
   private Agent(AgentOptions options) throws IOException {
     Checked checked = Checked.of(options);
     restartGrace = checked.restartGrace;
-    loadedFiles = options.files();
+
     pods = new AgentPods(checked.pods);
     try {
       paceline = options.paceline().prepare();
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
       paceline.node().listen(new MemberLog(left::countDown));
-      certificates = parts.add(new CertificateMonitor(loadedFiles.certificates()));
+      certificates = parts.add(new CertificateMonitor(options.files().certificates()));
       Optional<Path> data = options.get(Settings.DATA_DIR);
-      defined =
+      Optional<DefinedServices> defined =
           serviceDirectory(options)
-              .map(files -> parts.add(DefinedServices.start(files, paceline.registry(), data)));
+              .map(from -> parts.add(DefinedServices.start(from, paceline.registry(), data)));
+      files = parts.add(new AgentFiles(options, defined));
+      metricsApi = new MetricsApi(paceline.node(), paceline.catalog(), this::otherMetrics, pods::isLoading);
+      liveness = liveness();
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
       api = api(options, checked, new OwnerTokenApi(owner, listening));
       HttpSecurity security = checked.httpSecurity.withTokens(owner::identify);
       http = parts.add(HttpServer.start(checked.httpBind, api, security, httpFaults));
       listening.complete(http);
+      metricsServer = serveMetrics(checked.metricsBind);
       followAddresses(options);
-      ProcessSignal.HUP.handle(() -> Futures.logFailure(reload()));
+      ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
       paceline.activate();
     } catch (IOException | RuntimeException e) {
       parts.close();
@@ -119,16 +129,22 @@ public final class Agent implements AutoCloseable {
   public static Agent start(AgentOptions options) throws IOException {
     ProcessSignal.HUP.handle(() -> log.info("ignored SIGHUP: the agent is still starting"));
     Agent agent = new Agent(options);
-    agent.logHints(options);
+    agent.logStart(options);
     return agent;
   }
 
   /**
-   * Validates the options without binding any port. Fails as {@link #start} does, and also for the
-   * dates of a certificate, of which a start only warns (ADR 93).
+   * Validates the options without binding any port. Fails as {@link #start} does, and also for what
+   * a start only reports: an invalid file of services or tokens, and the dates of a certificate
+   * (ADR 93).
    */
   public static void check(AgentOptions options) throws IOException {
     Checked.of(options);
+    serviceDirectory(options).ifPresent(ServiceDirectory::read);
+    List<String> secretErrors = options.files().reloadSecrets();
+    if (!secretErrors.isEmpty()) {
+      throw new KeyFileException(secretErrors.get(0));
+    }
     options.checkCertificateDates();
   }
 
@@ -137,17 +153,18 @@ public final class Agent implements AutoCloseable {
       MemberConfig member,
       InetSocketAddress httpBind,
       HttpSecurity httpSecurity,
+      Optional<InetSocketAddress> metricsBind,
       ConsulToken defaultToken,
       Optional<Duration> restartGrace,
       Optional<PodsConfig> pods) {
     static Checked of(AgentOptions options) throws IOException {
       MemberConfig member = options.member();
-      serviceDirectory(options).ifPresent(ServiceDirectory::read);
       InetSocketAddress http = options.httpAddress();
       return new Checked(
           member,
           http,
           options.httpSecurity(http.getAddress()),
+          options.metricsAddress(),
           options.defaultToken(),
           options.restartGrace(),
           options.pods());
@@ -159,12 +176,38 @@ public final class Agent implements AutoCloseable {
     return options.get(AgentSettings.SERVICE_DIR).map(path -> new ServiceDirectory(path, targets));
   }
 
+  private LivenessApi liveness() {
+    GossipNode node = paceline.node();
+    LocalRegistry registry = (LocalRegistry) node.registry();
+    // The engine's thread answers every read of a suspicion history.
+    return new LivenessApi(
+        Map.of("gossip", () -> node.suspicionHistory(node.name()), "checks", registry::ping),
+        STUCK_AFTER);
+  }
+
+  private Optional<HttpServer> serveMetrics(Optional<InetSocketAddress> address)
+      throws IOException {
+    if (address.isEmpty()) {
+      return Optional.empty();
+    }
+    Router.Builder routes = Router.builder();
+    metricsApi.addWithoutTokenTo(routes);
+    liveness.addTo(routes);
+    return Optional.of(
+        parts.add(HttpServer.startForMetrics(address.get(), routes.build(), httpFaults)));
+  }
+
   private void followAddresses(AgentOptions options) throws IOException {
     ListenerMonitor monitor = parts.add(new ListenerMonitor());
     DnsServer dns = paceline.dns().orElseThrow();
     monitor.follow(
         "HTTP", options.get(AgentSettings.HTTP).orElseThrow(), http::address, http::rebind);
     monitor.follow("DNS", options.get(Settings.DNS).orElseThrow(), dns::address, dns::rebind);
+    if (metricsServer.isPresent()) {
+      HttpServer server = metricsServer.get();
+      String bind = options.get(AgentSettings.METRICS).orElseThrow();
+      monitor.follow("metrics", bind, server::address, server::rebind);
+    }
     Optional<String> tls = options.get(Settings.DNS_TLS);
     if (tls.isPresent()) {
       monitor.follow(
@@ -182,10 +225,9 @@ public final class Agent implements AutoCloseable {
             .clientAddress(checked.httpBind.getAddress())
             .checkTargets(options.checkTargets())
             .gossip(node)
-            .routes(new AgentProcessApi(this::reload, this::leave)::addTo)
-            .routes(
-                new MetricsApi(node, paceline.catalog(), this::otherMetrics, pods::isLoading)
-                    ::addTo)
+            .routes(new AgentProcessApi(files::reload, this::leave)::addTo)
+            .routes(metricsApi::addTo)
+            .routes(liveness::addTo)
             .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)
             .routes(new OverviewApi(paceline.catalog(), node.catalog(), domain)::addTo)
@@ -222,7 +264,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private List<Metric> otherMetrics() {
-    List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name()));
+    List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name(), files.problems().size()));
     metrics.addAll(certificates.metrics());
     metrics.addAll(pods.metrics());
     metrics.addAll(HttpMetrics.of(httpFaults));
@@ -232,7 +274,9 @@ public final class Agent implements AutoCloseable {
     return metrics;
   }
 
-  private void logHints(AgentOptions options) {
+  private void logStart(AgentOptions options) {
+    log.info("started Paceline {}", AgentVersion.text());
+    options.tokenWarnings(http.address().getAddress()).forEach(log::warn);
     if (options.get(Settings.JOIN).isEmpty()) {
       PeerAddress address = PeerAddress.of(paceline.node().localMember().address());
       log.info(
@@ -240,19 +284,6 @@ public final class Agent implements AutoCloseable {
           address,
           address);
     }
-  }
-
-  /** Completes with one message per error. */
-  private CompletableFuture<List<String>> reload() {
-    if (defined.isEmpty() && !loadedFiles.hasSecrets()) {
-      log.info("nothing to reload: there is no --service-dir, token file or --dns-update-key-file");
-    }
-    return defined
-        .map(DefinedServices::reload)
-        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-        .thenApplyAsync(
-            errors -> Stream.concat(errors.stream(), loadedFiles.reloadSecrets().stream()).toList(),
-            SharedThreads.EXECUTOR);
   }
 
   private static String cause(Throwable failure) {
@@ -278,6 +309,22 @@ public final class Agent implements AutoCloseable {
 
   public InetSocketAddress httpAddress() {
     return http.address();
+  }
+
+  /** Returns the address of {@code --metrics}, if it is given. */
+  public Optional<InetSocketAddress> metricsAddress() {
+    return metricsServer.map(HttpServer::address);
+  }
+
+  /**
+   * Blocks until the agent has applied its service files and {@code /readyz} succeeds, but no
+   * longer than the timeout.
+   */
+  public void awaitReady(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!(files.hasStarted() && metricsApi.isReady()) && deadline - System.nanoTime() > 0) {
+      Thread.sleep(20);
+    }
   }
 
   /** Absent unless the agent can be a gateway. */

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +44,16 @@ final class DefinedServices implements AutoCloseable {
   private final ServiceDirectory directory;
   private final OriginRegistry registry;
   private final Optional<StoredNames> storedCheckIds;
+  private volatile List<String> problems = List.of();
+  private volatile boolean started;
   private final ScheduledExecutorService thread =
       new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
   private Set<String> checkIds = Set.of(); // of the registered checks that came from files
-  private String seen = "";
-  private boolean failed;
+  private Set<String> serviceIds = Set.of(); // that the files defined when they were last read
+  private @Nullable String seen;
+  private final List<String> failures = new ArrayList<>();
   private long retryAtNanos;
 
   private DefinedServices(
@@ -61,68 +65,84 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Registers the defined services.
+   * Registers the defined services in the background. An invalid file is one of the {@link
+   * #problems}, as it would be later.
    *
    * @param dataDirectory stores the IDs of the checks, so that a check is deregistered if its
    *     definition is deleted while the agent is stopped
-   * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static DefinedServices start(
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
     DefinedServices services = new DefinedServices(directory, registry, dataDirectory);
-    services.retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
-    services.seen = directory.fingerprint();
-    Map<String, Registration> defined = directory.read();
     services.checkIds = services.storedCheckIds.flatMap(StoredNames::read).orElse(Set.of());
-    services.thread.execute(() -> services.apply(defined));
     services.thread.scheduleWithFixedDelay(
-        () -> services.poll(false), POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        () -> services.poll(false), 0, POLL_SECONDS, TimeUnit.SECONDS);
     return services;
+  }
+
+  /** Returns whether the files have been read and applied once. */
+  boolean hasStarted() {
+    return started;
+  }
+
+  /** Returns one message for each error that the last reading of the files found. */
+  List<String> problems() {
+    return problems;
   }
 
   /** Reads the files even if they appear unchanged. Completes with one message per error. */
   CompletableFuture<List<String>> reload() {
-    log.info("reloading the service files");
     return CompletableFuture.supplyAsync(() -> poll(true), thread);
   }
 
   private List<String> poll(boolean force) {
-    List<String> mistakes = new ArrayList<>();
     try {
       String now = directory.fingerprint();
-      boolean retry = failed && System.nanoTime() - retryAtNanos >= 0;
+      boolean retry = !problems.isEmpty() && System.nanoTime() - retryAtNanos >= 0;
       if (force || retry || !now.equals(seen)) {
         seen = now;
         retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
+        List<String> mistakes = new ArrayList<>();
         Map<String, Registration> defined = directory.reread(mistakes);
-        mistakes.forEach(
-            mistake -> log.error("{}; keeping the previous definitions of this file", mistake));
-        apply(defined);
-        if (failed) {
-          mistakes.add("could not apply all service files; see the agent's log");
-        }
+        logNew(mistakes, "keeping the previous services of this file");
+        apply(defined, mistakes.isEmpty());
+        mistakes.addAll(failures);
+        problems = List.copyOf(mistakes);
       }
     } catch (RuntimeException e) {
-      log.error(
-          "could not reload the service files; keeping the current services: {}", e.getMessage());
-      mistakes.add(String.valueOf(e.getMessage()));
+      List<String> mistake = List.of(String.valueOf(e.getMessage()));
+      logNew(mistake, "keeping the current services");
+      seen = null;
+      problems = mistake;
     }
-    return mistakes;
+    started = true;
+    return problems;
   }
 
-  private void apply(Map<String, Registration> defined) {
-    failed = false;
+  private void logNew(List<String> mistakes, String consequence) {
+    mistakes.stream()
+        .filter(mistake -> !problems.contains(mistake))
+        .forEach(mistake -> log.error("{}; {}", mistake, consequence));
+  }
+
+  /**
+   * Makes the registry match the definitions. A service that was restored from the data directory
+   * may belong to a file that has been invalid since the start, so it stays until all are valid.
+   */
+  private void apply(Map<String, Registration> defined, boolean allFilesValid) {
+    failures.clear();
     registry.instances().stream()
         .map(ServiceInstance::id)
-        .filter(id -> !defined.containsKey(id))
+        .filter(id -> !defined.containsKey(id) && (allFilesValid || serviceIds.contains(id)))
         .forEach(id -> await("deregister", id, registry.deregister(id)));
     defined.forEach(this::register);
-    rememberChecks(defined.values());
+    serviceIds = defined.keySet();
+    rememberChecks(defined.values(), allFilesValid && failures.isEmpty());
   }
 
-  /** After a failure, a check that is no longer defined may still be registered. */
-  private void rememberChecks(Collection<Registration> defined) {
-    Set<String> known = new LinkedHashSet<>(failed ? checkIds : Set.of());
+  /** Unless the registry matches the files, a check without a definition may be registered. */
+  private void rememberChecks(Collection<Registration> defined, boolean registryMatches) {
+    Set<String> known = new LinkedHashSet<>(registryMatches ? Set.of() : checkIds);
     defined.stream().flatMap(Registration::checkIds).forEach(known::add);
     checkIds = known;
     storedCheckIds.ifPresent(names -> names.write(known));
@@ -144,8 +164,8 @@ final class DefinedServices implements AutoCloseable {
       change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS).join();
       log.debug("{} {} to match the service files", what, id);
     } catch (RuntimeException e) {
-      failed = true;
       Throwable cause = Futures.unwrap(e);
+      failures.add("could not %s %s: %s".formatted(what, id, cause));
       log.error("could not {} {}; retrying in {} s: {}", what, id, RETRY_SECONDS, cause.toString());
     }
   }

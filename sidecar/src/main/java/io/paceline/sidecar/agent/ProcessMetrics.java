@@ -5,6 +5,7 @@ import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.sidecar.log.AgentLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +34,26 @@ final class ProcessMetrics {
   private static final MetricFamily MEMORY =
       gauge("process.resident.memory.bytes", "Resident memory of the agent. Only on Linux.");
 
+  private static final MetricFamily HEAP =
+      gauge(
+              "process.heap.bytes",
+              "The Java heap: what is in use, including garbage, and its limit.")
+          .tag("kind", "used", "max");
+  private static final MetricFamily FILE_ERRORS =
+      gauge(
+          "paceline.agent.file.errors",
+          "Errors in the service files and the files of tokens, and in the configuration file as"
+              + " of the last reload. 'paceline status' lists them.");
+  private static final MetricFamily LOG_DROPPED =
+      counter(
+          "paceline.agent.log.dropped",
+          "Log lines that were dropped, because the reader of the log was stalled.");
+
   private static final Path STATUS = Path.of("/proc/self/status");
 
   private ProcessMetrics() {}
 
-  static List<Metric> of(String node) {
+  static List<Metric> of(String node, int fileErrors) {
     ProcessHandle.Info process = ProcessHandle.current().info();
     List<Metric> metrics = new ArrayList<>();
     metrics.add(TARGET.of(1, "paceline", node, AgentVersion.text()));
@@ -47,6 +63,11 @@ final class ProcessMetrics {
         .ifPresent(time -> metrics.add(CPU.of(time)));
     process.startInstant().map(Instant::getEpochSecond).ifPresent(at -> metrics.add(START.of(at)));
     residentBytes(metrics);
+    Runtime runtime = Runtime.getRuntime();
+    metrics.add(HEAP.of(runtime.totalMemory() - runtime.freeMemory(), "used"));
+    metrics.add(HEAP.of(runtime.maxMemory(), "max"));
+    metrics.add(FILE_ERRORS.of(fileErrors));
+    metrics.add(LOG_DROPPED.of(AgentLog.droppedLines()));
     return metrics;
   }
 

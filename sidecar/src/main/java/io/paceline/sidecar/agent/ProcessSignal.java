@@ -1,5 +1,7 @@
 package io.paceline.sidecar.agent;
 
+import com.sun.jna.NativeLibrary;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
@@ -9,9 +11,16 @@ import org.slf4j.LoggerFactory;
  * are errors. Where it is missing, the default stays.
  */
 public enum ProcessSignal {
-  HUP,
-  INT,
-  TERM;
+  HUP(1),
+  INT(2),
+  TERM(15);
+
+  /** The numbers are the same on every Unix. */
+  private final int number;
+
+  ProcessSignal(int number) {
+    this.number = number;
+  }
 
   /** Runs the action on a new thread for each such signal. It replaces an earlier action. */
   public void handle(Runnable action) {
@@ -29,9 +38,27 @@ public enum ProcessSignal {
                 return null;
               });
       Object named = signal.getConstructor(String.class).newInstance(name());
-      signal.getMethod("handle", signal, handler).invoke(null, named, proxy);
+      Method handle = signal.getMethod("handle", signal, handler);
+      Object before = handle.invoke(null, named, proxy);
+      if (handler.getField("SIG_IGN").get(null).equals(before)) {
+        stopIgnoring();
+        handle.invoke(null, named, proxy);
+      }
     } catch (ReflectiveOperationException | RuntimeException e) {
       LoggerFactory.getLogger(ProcessSignal.class).debug("no SIG{} on this platform", this, e);
+    }
+  }
+
+  /**
+   * A shell script that starts a program with an ampersand makes it ignore SIGINT, and nohup does
+   * the same for SIGHUP. The JVM then installs no handler, unlike Go, so the default is restored.
+   */
+  private void stopIgnoring() {
+    try {
+      NativeLibrary.getProcess().getFunction("signal").invokePointer(new Object[] {number, null});
+    } catch (LinkageError e) {
+      LoggerFactory.getLogger(ProcessSignal.class)
+          .warn("the agent cannot receive SIG{}, because its parent process has disabled it", this);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.http.access.Right;
+import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.LinkedHashMap;
@@ -14,17 +15,17 @@ import java.util.function.Supplier;
 
 /** The endpoints of {@code /v1/agent/} that describe, reload and end the agent's process. */
 public final class AgentProcessApi {
-  private final Supplier<CompletableFuture<List<String>>> onReload;
+  private final Supplier<CompletableFuture<ReloadReport>> onReload;
   private final Supplier<CompletableFuture<Void>> onLeave;
 
   /**
    * The endpoints of one agent.
    *
-   * @param onReload reloads service files and update keys; completes with one message per error
+   * @param onReload reloads the agent's files
    * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
    */
   public AgentProcessApi(
-      Supplier<CompletableFuture<List<String>>> onReload,
+      Supplier<CompletableFuture<ReloadReport>> onReload,
       Supplier<CompletableFuture<Void>> onLeave) {
     this.onReload = onReload;
     this.onLeave = onLeave;
@@ -43,7 +44,7 @@ public final class AgentProcessApi {
         .write(
             "/v1/agent/reload",
             Right.OPERATE,
-            call -> onReload.get().thenApply(AgentProcessApi::reloaded));
+            call -> onReload.get().thenApply(report -> reloaded(call, report)));
   }
 
   private record HostInfo(
@@ -63,7 +64,15 @@ public final class AgentProcessApi {
         TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
   }
 
-  private static HttpReply reloaded(List<String> errors) {
-    return errors.isEmpty() ? HttpReply.empty() : HttpReply.text(500, String.join("\n", errors));
+  /**
+   * As in Consul, the response to a successful reload is empty, unless the client asks for more.
+   */
+  private static HttpReply reloaded(HttpCall call, ReloadReport report) {
+    if (call.has("report")) {
+      return HttpReply.json(call, report);
+    }
+    return report.errors().isEmpty()
+        ? HttpReply.empty()
+        : HttpReply.text(500, String.join("\n", report.errors()));
   }
 }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * How the agent is doing: {@code /metrics} in Prometheus' text format, {@code /healthz} and {@code
- * /readyz} for supervisors.
+ * How the agent is doing: {@code /metrics} in Prometheus' text format, and {@code /readyz} for
+ * supervisors.
  */
 public final class MetricsApi {
 
@@ -49,8 +49,19 @@ public final class MetricsApi {
     routes
         .get("/metrics", Right.READ, call -> all().thenApply(this::text))
         .get("/v1/agent/metrics", Right.READ, this::consulMetrics)
-        .get("/healthz", Right.NONE, call -> done(HttpReply.text(200, "ok\n")))
         .get("/readyz", Right.NONE, call -> done(readiness()));
+  }
+
+  /** Adds the endpoints for the address of {@code --metrics}, where they need no token. */
+  public void addWithoutTokenTo(Router.Builder routes) {
+    routes
+        .get("/metrics", Right.NONE, call -> all().thenApply(this::text))
+        .get("/readyz", Right.NONE, call -> done(readiness()));
+  }
+
+  /** Returns whether {@code /readyz} would succeed. */
+  public boolean isReady() {
+    return readiness().status() == 200;
   }
 
   /** A stale agent stays ready: a partition must not take every agent out of service. */

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,15 +38,15 @@ final class AgentClient {
 
   private final ConsulAddress agent;
   private final String token;
-  private final Optional<SSLSocketFactory> trusted;
+  private final Optional<AgentTrust> trusted;
 
   /**
    * Talks to one agent.
    *
    * @param token its HTTP token; empty for none
-   * @param trusted trusts the CA of its certificate; if absent, the JVM's trust store is used
+   * @param trusted verifies its certificate; if absent, the JVM's trust store is used
    */
-  AgentClient(ConsulAddress agent, String token, Optional<SSLSocketFactory> trusted) {
+  AgentClient(ConsulAddress agent, String token, Optional<AgentTrust> trusted) {
     this.agent = agent;
     this.token = token;
     this.trusted = trusted;
@@ -151,7 +150,7 @@ final class AgentClient {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(agent + path).toURL().openConnection(Proxy.NO_PROXY);
     if (connection instanceof HttpsURLConnection secure) {
-      trusted.ifPresent(secure::setSSLSocketFactory);
+      trusted.ifPresent(trust -> trust.applyTo(secure));
     }
     connection.setRequestMethod(method);
     if (!token.isEmpty()) {
@@ -170,7 +169,9 @@ final class AgentClient {
             + agent
             + ": "
             + e.getMessage()
-            + "; start one with 'paceline agent', or give its address with --http-addr");
+            + (String.valueOf(e.getMessage()).startsWith("Unexpected end of file")
+                ? "; if it speaks HTTPS, begin --http-addr with https://"
+                : "; start one with 'paceline agent', or give its address with --http-addr"));
   }
 
   private static void send(HttpURLConnection connection, String body) throws IOException {

@@ -2,9 +2,11 @@ package io.paceline.sidecar.cli;
 
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.epoll.Epoll;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,8 +71,8 @@ final class AgentCommand implements Callable<Integer> {
     } finally {
       signal.onStarted(agent);
     }
-    System.out.println(banner(agent));
-    System.out.flush();
+    announce(banner(agent));
+    Systemd.notifyWhenReady(agent);
 
     agent.awaitLeft();
     if (!signal.wasReceived()) {
@@ -78,6 +80,15 @@ final class AgentCommand implements Callable<Integer> {
       requireName(agent);
     }
     return ExitCode.OK.status();
+  }
+
+  /** Scripts read the addresses from standard output, whose reader may be stalled. */
+  private static void announce(String banner) {
+    if (AgentLog.isStructured()) {
+      LoggerFactory.getLogger(Agent.class).info(banner);
+    } else {
+      OwnedThreads.daemon("paceline-banner", () -> System.out.println(banner)).start();
+    }
   }
 
   private static String banner(Agent agent) {
@@ -88,7 +99,8 @@ final class AgentCommand implements Callable<Integer> {
         + PeerAddress.of(agent.dnsAddress())
         + ", HTTP "
         + PeerAddress.of(agent.httpAddress())
-        + agent.wanAddress().map(wan -> ", WAN " + PeerAddress.of(wan)).orElse("");
+        + agent.wanAddress().map(wan -> ", WAN " + PeerAddress.of(wan)).orElse("")
+        + agent.metricsAddress().map(at -> ", metrics " + PeerAddress.of(at)).orElse("");
   }
 
   private static void requireName(Agent agent) throws CommandFailure {

@@ -1,16 +1,17 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
 import io.paceline.sidecar.options.AgentSettings;
-import io.paceline.tls.PemTls;
+import io.paceline.sidecar.options.HostAgent;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,11 +21,12 @@ final class AgentConnection {
       names = "--http-addr",
       paramLabel = "[https://]HOST[:PORT]",
       description =
-          "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, or "
+          "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, the address in"
+              + " '/etc/paceline/paceline.yaml', or "
               + AgentSettings.HTTP_ADDRESS
               + ")",
-      defaultValue = "${env:PACELINE_HTTP_ADDR:-" + AgentSettings.HTTP_ADDRESS + "}")
-  private String address = AgentSettings.HTTP_ADDRESS;
+      defaultValue = "${env:PACELINE_HTTP_ADDR}")
+  private @Nullable String address;
 
   @Option(
       names = "--http-token-file",
@@ -48,21 +50,36 @@ final class AgentConnection {
   private boolean json;
 
   AgentClient client() throws CommandFailure {
-    ConsulAddress parsed = parsed();
-    Optional<SSLSocketFactory> trusted = Optional.empty();
-    if (caFile != null) {
-      try {
-        trusted = Optional.of(PemTls.client(caFile).context().getSocketFactory());
-      } catch (IOException e) {
-        throw new CommandFailure(ExitCode.BAD_KEY, "--http-ca-file: " + e.getMessage());
+    Optional<HostAgent> local =
+        address == null ? HostAgent.find(System.getenv()) : Optional.empty();
+    ConsulAddress target =
+        parse(
+            local
+                .map(AgentConnection::url)
+                .orElse(Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS)));
+    Optional<Path> certificate = local.flatMap(HostAgent::certificate);
+    Optional<AgentTrust> trust = Optional.empty();
+    try {
+      if (certificate.isPresent()) {
+        trust = Optional.of(AgentTrust.ofCertificate(certificate.get()));
+      } else if (caFile != null) {
+        trust = Optional.of(AgentTrust.ofAuthority(caFile));
       }
+    } catch (IOException e) {
+      String option =
+          certificate.isPresent() ? "http-cert-file of the agent: " : "--http-ca-file: ";
+      throw new CommandFailure(ExitCode.BAD_KEY, option + e.getMessage());
     }
-    AgentClient client = new AgentClient(parsed, token(), trusted);
+    AgentClient client = new AgentClient(target, token(), trust);
     return tokenFile == null ? client.asOwner() : client;
   }
 
+  private static String url(HostAgent agent) {
+    return (agent.certificate().isPresent() ? "https://" : "") + PeerAddress.of(agent.address());
+  }
+
   /** An agent has one port for HTTP, whether it speaks TLS or not. */
-  private ConsulAddress parsed() {
+  private static ConsulAddress parse(String address) {
     try {
       return ConsulAddress.parse(address, AgentSettings.HTTP_PORT, AgentSettings.HTTP_PORT);
     } catch (IllegalArgumentException e) {

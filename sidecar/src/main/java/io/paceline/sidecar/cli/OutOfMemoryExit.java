@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.Journal;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
@@ -27,7 +28,7 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
    */
 
   private static final byte[] MESSAGE =
-      "out of memory; exiting. Give the agent a larger heap.\n".getBytes(US_ASCII);
+      Journal.asError("out of memory; exiting. Give the agent a larger heap.\n").getBytes(US_ASCII);
   private static final int STATUS = ExitCode.UNAVAILABLE.status(); // the same as the JVM's
   private static final int PROBE_PIECES = 32;
   private static final int PROBE_PIECE_BYTES = 64 << 10;
@@ -94,6 +95,7 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   private static void exit() {
     try {
       System.err.write(MESSAGE, 0, MESSAGE.length);
+      AgentLog.flush();
     } finally {
       Runtime.getRuntime().halt(STATUS);
     }

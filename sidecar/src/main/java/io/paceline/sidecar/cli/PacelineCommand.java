@@ -5,6 +5,7 @@ import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
+import io.paceline.sidecar.log.Journal;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.Comparator;
@@ -64,6 +65,7 @@ public final class PacelineCommand implements Runnable {
         List.of(
             new AgentCommand(),
             new ValidateCommand(),
+            new ReloadCommand(),
             new KeygenCommand(),
             new TokengenCommand(),
             new TlsCommand(),
@@ -191,11 +193,12 @@ public final class PacelineCommand implements Runnable {
       case DNS -> "--dns";
       case DNS_OVER_TLS -> "--dns-tls";
       case HTTP -> "--http";
+      case METRICS -> "--metrics";
     };
   }
 
   private static int report(CommandLine command, ExitCode code, String message) {
-    command.getErr().println("paceline: " + message);
+    command.getErr().println(Journal.asError("paceline: " + message));
     return code.status();
   }
 

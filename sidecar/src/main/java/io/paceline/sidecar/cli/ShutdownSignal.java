@@ -2,6 +2,7 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.ProcessSignal;
+import io.paceline.sidecar.log.AgentLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,7 @@ final class ShutdownSignal {
         .completeOnTimeout(Optional.empty(), SECONDS_MAX, TimeUnit.SECONDS)
         .join()
         .ifPresent(this::end);
+    AgentLog.flush();
   }
 
   private void end(Agent agent) {

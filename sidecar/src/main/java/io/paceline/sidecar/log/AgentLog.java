@@ -16,10 +16,16 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -29,10 +35,16 @@ import org.slf4j.LoggerFactory;
 public final class AgentLog extends ContextAwareBase implements Configurator {
   private static final String OURS = "io.paceline";
 
+  /** About 2,500 lines, which is more than the burst of one logger. */
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
   // The log belongs to the process, and so does its state.
   private static final Map<Appender<ILoggingEvent>, Level> followers = new HashMap<>();
   private static volatile LogFormat stderrFormat = LogFormat.TEXT;
   private static volatile Level stderrLevel = Level.INFO;
+  private static volatile @Nullable BackgroundOutput background;
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -69,6 +81,46 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
         encoder.encode(
             new LoggingEvent(
                 Logger.FQCN, context.getLogger(logger), Level.WARN, text, null, null)));
+  }
+
+  /**
+   * Replaces standard error with a stream that drops lines instead of waiting for a stalled reader.
+   * The process must then call {@link #flush} before it exits.
+   */
+  public static void writeInBackground() {
+    BackgroundOutput output =
+        BackgroundOutput.start(
+            new FileOutputStream(FileDescriptor.err),
+            BUFFER_BYTES,
+            lines ->
+                LoggerFactory.getLogger(AgentLog.class)
+                    .warn(
+                        "dropped {} log lines, because the reader of the log was stalled", lines));
+    background = output;
+    System.setErr(new PrintStream(output, false, Charset.defaultCharset()));
+  }
+
+  /** Waits for up to two seconds until all lines are written. It allocates no memory. */
+  public static void flush() {
+    BackgroundOutput output = background;
+    try {
+      if (output != null) {
+        output.awaitWritten(FLUSH_NANOS_MAX);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns the number of lines that were dropped because the reader of the log was stalled. */
+  public static long droppedLines() {
+    BackgroundOutput output = background;
+    return output == null ? 0 : output.dropped();
+  }
+
+  /** Returns whether a program reads the log, and expects every line in the format of the log. */
+  public static boolean isStructured() {
+    return stderrFormat == LogFormat.JSON || Journal.isStderr();
   }
 
   /** The level of this name, in any case. */
@@ -123,7 +175,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
   private static final class StderrLayout extends LayoutBase<ILoggingEvent> {
     @Override
     public String doLayout(ILoggingEvent event) {
-      return stderrFormat.line(event);
+      return Journal.withPriority(event.getLevel(), stderrFormat.line(event));
     }
   }
 

@@ -31,6 +31,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +71,7 @@ public final class AgentOptions {
   private final SettingValues values = new SettingValues(Setting::flag);
   private CommandSpec command = CommandSpec.create();
   private Map<String, String> environment = Map.of();
+  private final Map<Setting<?>, List<String>> inEffect = new HashMap<>();
 
   /** Called by picocli with the command that has these options. */
   @Spec(Spec.Target.MIXEE)
@@ -84,15 +87,54 @@ public final class AgentOptions {
   /** Reads the options from the parsed flags, the environment and the file. Call it first. */
   public OptionSources read(Map<String, String> variables) {
     environment = variables;
-    AgentSettings.DEFAULTS.forEach(
-        (setting, text) -> values.parse(setting, List.of(text), setting.flag()));
+
     OptionSources sources = new OptionSources(command, variables);
     sources.parseInto(values);
+    inEffect.putAll(sources.texts());
     Variables.readConsulToken(variables::get, values);
     if (!values.has(Settings.NODE)) {
       values.set(Settings.NODE, hostName());
     }
     return sources;
+  }
+
+  /** The names of the options that the configuration file has changed since the start. */
+  public record Changes(List<String> applied, List<String> needRestart) {}
+
+  /**
+   * Reads the configuration file again, and applies the level and the format of the log.
+   *
+   * @throws IllegalArgumentException if the file is invalid; nothing is applied then
+   */
+  public Changes reread() {
+    OptionSources sources = new OptionSources(command, environment);
+    SettingValues now = new SettingValues(Setting::flag);
+    sources.parseInto(now);
+    Map<Setting<?>, List<String>> wanted = sources.texts();
+    List<String> applied = new ArrayList<>();
+    List<String> needRestart = new ArrayList<>();
+    for (Setting<?> setting : AgentSettings.all()) {
+      List<String> texts = wanted.getOrDefault(setting, List.of());
+      if (texts.equals(inEffect.getOrDefault(setting, List.of()))) {
+        continue;
+      }
+      if (setting.equals(AgentSettings.LOG_LEVEL) || setting.equals(AgentSettings.LOG_FORMAT)) {
+        inEffect.put(setting, texts);
+        applied.add(setting.name());
+      } else {
+        needRestart.add(setting.name());
+      }
+    }
+    if (!applied.isEmpty()) {
+      setStderr(now);
+    }
+    return new Changes(applied, needRestart);
+  }
+
+  private static void setStderr(SettingValues from) {
+    AgentLog.setStderr(
+        from.get(AgentSettings.LOG_LEVEL).orElseThrow(),
+        from.get(AgentSettings.LOG_FORMAT).orElseThrow());
   }
 
   private static String hostName() {
@@ -132,7 +174,7 @@ public final class AgentOptions {
 
   /** Sets the level and the format of the process's log, and warns of mistyped variables there. */
   public void configureLog() {
-    AgentLog.setStderr(required(AgentSettings.LOG_LEVEL), required(AgentSettings.LOG_FORMAT));
+    setStderr(values);
     for (String variable : Variables.unknown(environment, AgentSettings.all())) {
       LoggerFactory.getLogger(AgentOptions.class)
           .warn("ignoring the environment variable {}: the agent has no such option", variable);
@@ -149,7 +191,10 @@ public final class AgentOptions {
 
   /** What the agent announces when it stops without leaving. */
   public Optional<Duration> restartGrace() {
-    Duration grace = required(AgentSettings.RESTART_GRACE);
+    // If the two signals differ in this way, the supervisor sends SIGINT only for a restart.
+    boolean stopsOnlyToRestart = !leavesOnInterrupt() && leavesOnTerminate();
+    Duration grace =
+        get(AgentSettings.RESTART_GRACE).orElse(Duration.ofSeconds(stopsOnlyToRestart ? 30 : 0));
     if (grace.isZero()) {
       return Optional.empty();
     }
@@ -174,7 +219,18 @@ public final class AgentOptions {
         AgentSettings.HTTP, required(AgentSettings.HTTP), AgentSettings.HTTP_PORT);
   }
 
-  /** The tokens and the certificate of the HTTP server on this address. */
+  /** Returns the address of {@code --metrics}, if it is given. */
+  public Optional<InetSocketAddress> metricsAddress() throws IOException {
+    Setting<String> metrics = AgentSettings.METRICS;
+    return values.has(metrics)
+        ? Optional.of(values.localAddress(metrics, required(metrics), AgentSettings.METRICS_PORT))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the tokens and the certificate of the HTTP server on this address. While the file of
+   * tokens is unusable from the start, no token is valid.
+   */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     Optional<PemTls> tls = httpCertificate();
     Rights anonymous = anonymousRights(ip);
@@ -184,12 +240,36 @@ public final class AgentOptions {
     Path file = required(AgentSettings.HTTP_TOKENS);
     Supplier<HttpTokens> tokens =
         files()
-            .follow(
+            .followOrElse(
+                HttpTokens.NONE,
                 AgentSettings.HTTP_TOKENS,
                 "tokens file " + file,
                 () -> SecretFile.readHashes("tokens file", file),
                 HttpTokens::parse);
     return new HttpSecurity(secret -> tokens.get().identify(secret), anonymous, tls);
+  }
+
+  /**
+   * Returns the ways in which a client could get around the tokens of the HTTP server on this
+   * address, each as a warning.
+   */
+  public List<String> tokenWarnings(InetAddress ip) {
+    List<String> warnings = new ArrayList<>();
+    boolean hasTokens = values.has(AgentSettings.HTTP_TOKENS);
+    boolean restricts =
+        get(AgentSettings.HTTP_ANONYMOUS)
+            .map(rights -> !Rights.parse(rights).coversAllServices())
+            .orElse(hasTokens);
+    if (restricts && !values.has(Settings.KEY_FILE) && !values.has(Settings.KEY)) {
+      warnings.add(
+          "the HTTP API restricts registrations, but gossip has no key: any process that reaches"
+              + " the gossip port can join and register any service; give --key-file");
+    }
+    if (hasTokens && !ip.isLoopbackAddress() && !values.has(AgentSettings.HTTP_CERT_FILE)) {
+      warnings.add(
+          "tokens cross the network unencrypted; give --http-cert-file and --http-key-file");
+    }
+    return warnings;
   }
 
   private Optional<PemTls> httpCertificate() throws KeyFileException {

@@ -30,6 +30,7 @@ import java.util.Map;
 /** The settings that only the agent has, and its own defaults for those of {@link Settings}. */
 public final class AgentSettings {
   public static final int HTTP_PORT = 8500;
+  static final int METRICS_PORT = 9946;
   public static final String HTTP_ADDRESS = "127.0.0.1:" + HTTP_PORT;
 
   /** The sections of the help, in their order. */
@@ -74,7 +75,8 @@ public final class AgentSettings {
               "how long peers wait for an agent that stops without leaving")
           .details(
               "The agent announces this time when it stops, and its peers declare it dead that much"
-                  + " later. It must be '0s', or from '1s' to '1m'.");
+                  + " later. It must be '0s',  or from '1s' to '1m'.")
+          .byDefault("'30s' if only SIGTERM makes the agent leave, otherwise '0s'");
 
   public static final Setting<String> HTTP =
       add("HTTP", "http", ADDRESS, "address for the HTTP API and the web page")
@@ -92,6 +94,14 @@ public final class AgentSettings {
   static final Setting<Path> HTTP_KEY_FILE =
       add("HTTP", "http-key-file", FILE, "private key of --http-cert-file, in PEM format")
           .details("The file must have mode 0600.");
+
+  public static final Setting<String> METRICS =
+      add("HTTP", "metrics", ADDRESS, "second address that serves only metrics and probes")
+          .details(
+              "It serves '/metrics', '/healthz' and '/readyz' over plain HTTP and without a token,"
+                  + " so that --http can stay on loopback. The default port is "
+                  + METRICS_PORT
+                  + ".");
 
   public static final Setting<Boolean> DIAGNOSTICS =
       add(
@@ -199,8 +209,6 @@ public final class AgentSettings {
           HTTP_ADDRESS,
           SKIP_LEAVE_ON_INTERRUPT,
           "false",
-          RESTART_GRACE,
-          "0s",
           LOG_LEVEL,
           "info",
           LOG_FORMAT,

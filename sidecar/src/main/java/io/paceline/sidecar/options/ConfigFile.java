@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -38,8 +39,11 @@ final class ConfigFile {
 
   private final Path file;
 
-  private ConfigFile(Path file) {
+  private final Predicate<String> isRead;
+
+  private ConfigFile(Path file, Predicate<String> isRead) {
     this.file = file;
+    this.isRead = isRead;
   }
 
   /**
@@ -48,11 +52,21 @@ final class ConfigFile {
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static Map<Setting<?>, List<String>> read(Path file) {
+    return new ConfigFile(file, key -> true).options();
+  }
+
+  /** Returns the values of only these settings, and ignores all other keys and their errors. */
+  static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
+    return new ConfigFile(file, key -> only.stream().anyMatch(one -> one.name().equals(key)))
+        .options();
+  }
+
+  private Map<Setting<?>, List<String>> options() {
     try {
       if (Files.size(file) > BYTES_MAX) {
         throw new IllegalArgumentException(file + " exceeds " + BYTES_MAX + " bytes");
       }
-      return new ConfigFile(file).options(Files.readString(file, StandardCharsets.UTF_8));
+      return options(Files.readString(file, StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "could not read configuration file " + file + ": " + FileProblem.describe(file, e), e);
@@ -72,6 +86,9 @@ final class ConfigFile {
     Map<Setting<?>, List<String>> options = new HashMap<>();
     for (NodeTuple entry : mapping.getValue()) {
       String key = scalar(entry.getKeyNode());
+      if (!isRead.test(key)) {
+        continue;
+      }
       Setting<?> setting =
           AgentSettings.all().stream()
               .filter(one -> one.name().equals(key) && !one.equals(AgentSettings.CONFIG))

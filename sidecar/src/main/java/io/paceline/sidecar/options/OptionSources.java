@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -72,8 +73,15 @@ public final class OptionSources {
         : Optional.of(new Given(setting, List.of(variable), Source.ENVIRONMENT));
   }
 
-  /** Parses the given options. An error names the flag, whatever the source is. */
+  /** Returns the texts of the given options. */
+  Map<Setting<?>, List<String>> texts() {
+    return given.stream().collect(Collectors.toMap(Given::setting, Given::texts));
+  }
+
+  /** Parses the defaults and the given options. An error names the flag, whatever its source. */
   void parseInto(SettingValues values) {
+    AgentSettings.DEFAULTS.forEach(
+        (setting, text) -> values.parse(setting, List.of(text), setting.flag()));
     given.forEach(one -> values.parse(one.setting(), one.texts(), one.setting().flag()));
   }
 

@@ -64,7 +64,10 @@ class MetricsReferenceTest {
               "paceline_kubernetes",
               "An agent with [`--kubernetes-node`](../how-to/operate-in-kubernetes.md) has these"
                   + " metrics."),
-          new Section("The agent's process", "process|target", "Every agent has these metrics."));
+          new Section(
+              "The agent's process",
+              "process|target|paceline_agent",
+              "Every agent has these metrics."));
 
   /** Tables for the metrics whose only label has values that need an explanation. */
   private static final Map<String, String> VALUES =

@@ -41,6 +41,7 @@ class PacelineCommandTest {
         "tls",
         "join",
         "maint",
+        "reload",
         "drain",
         "members",
         "services",

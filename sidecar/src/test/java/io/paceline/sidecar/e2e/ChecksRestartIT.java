@@ -57,7 +57,8 @@ class ChecksRestartIT {
           """
           {"Name": "web", "Checks": [{"CheckID": "ttl", "TTL": "10m"},
             {"CheckID": "http", "HTTP": "http://%s/up", "Interval": "1h", "Status": "passing"},
-            {"CheckID": "tcp", "TCP": "%s", "Interval": "1h", "Status": "passing"}]}"""
+            {"CheckID": "tcp", "TCP": "%s", "Interval": "1h", "Status": "passing"}]}\
+          """
               .formatted(up, up));
       put(
           agent,
@@ -65,7 +66,8 @@ class ChecksRestartIT {
           """
           {"Name": "db", "Checks": [
             {"CheckID": "db-tcp", "TCP": "%s", "Interval": "1h", "Status": "passing"},
-            {"CheckID": "db-grpc", "GRPC": "%s", "Interval": "1h", "Status": "passing"}]}"""
+            {"CheckID": "db-grpc", "GRPC": "%s", "Interval": "1h", "Status": "passing"}]}\
+          """
               .formatted(down, down));
       put(agent, "check/pass/ttl?note=fine", "");
       put(agent, "service/register", "{\"Name\": \"log\"}"); // is stored with the report before it
@@ -91,6 +93,8 @@ class ChecksRestartIT {
       try (RunningAgent agent = start()) {
         shop.register(agent, "10000h");
         shop.register(agent, "10000h");
+        put(agent, "reload", "");
+        agent.awaitLog("reload: "); // the log has all earlier lines now
         assertThat(agent.log()).containsOnlyOnce("registered service shop");
         agent.kill();
       }
@@ -99,6 +103,7 @@ class ChecksRestartIT {
         put(again, "check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");
         put(again, "check/fail/disk?note=full", "");
         put(again, "service/deregister/shop", "");
+        again.awaitLog("deregistered service shop");
         assertThat(again.log())
             .contains(
                 "check service:shop:1 of service shop is now passing: HTTP POST https://",

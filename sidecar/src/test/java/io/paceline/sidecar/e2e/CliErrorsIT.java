@@ -107,6 +107,7 @@ class CliErrorsIT {
             "0.0.0.0:0",
             "--advertise",
             "127.0.0.1:7946")) {
+      agent.awaitLog("started Paceline");
       assertThat(agent.log()).containsOnlyOnce("IS NOT ENCRYPTED");
     }
   }

@@ -30,7 +30,7 @@ class FirstStepsIT {
 
   @Test
   void agent_without_seeds_logs_how_to_join_it() {
-    assertThat(agent.log()).contains("'paceline join " + agent.gossip() + "'");
+    agent.awaitLog("'paceline join " + agent.gossip() + "'");
     try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
       assertThat(second.cli("join", agent.gossip()).out()).contains("joined through");
       await().until(() -> run("members").out().contains("second"));

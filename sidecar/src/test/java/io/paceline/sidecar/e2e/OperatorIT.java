@@ -149,14 +149,13 @@ class OperatorIT {
     for (String[] step : new String[][] {{"install", next}, {"use", next}, {"remove", old}}) {
       assertThat(succeed(a.cli("keys", step[0], step[1]))).startsWith("done: " + step[0] + " key ");
     }
-    assertThat(b.log()).containsPattern("gossip key in use: [0-9a-f]{12} \\(changed by a key");
+    b.awaitLog("gossip key in use: [0-9a-f]{12} \\(changed by a key");
     String list = succeed(b.cli("keys", "list"));
     assertThat(list).containsPattern("KEY +MEMBERS +ENCRYPTING\n[0-9a-f]{12} +2 of 2 +2\n");
     assertThat(list).doesNotContain(NEXT);
     assertThat(succeed(b.cli("keys", "list", "--json"))).doesNotContain(NEXT);
     assertThat(succeed(b.cli("keys", "list", "--reveal"))).contains(NEXT);
-    assertThat(b.log())
-        .containsPattern("token \\(owner\\) at 127.0.0.1:\\d+: GET .*revealed the keys");
+    b.awaitLog("token \\(owner\\) at 127.0.0.1:\\d+: GET .*revealed the keys");
     assertThat(get(b, "/v1/operator/keyring").statusCode()).isEqualTo(403);
     assertThat(a.cli("keys", "remove", next).err())
         .contains("rejected the request (500)")

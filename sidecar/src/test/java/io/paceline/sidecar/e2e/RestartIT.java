@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,5 +113,18 @@ class RestartIT {
 
   private static void eventually(java.util.concurrent.Callable<Boolean> condition) {
     await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(100)).until(condition);
+  }
+
+  /** A shell script that starts a program with an ampersand makes it ignore SIGINT. */
+  @Test
+  @Interop
+  void an_agent_obeys_a_signal_that_its_parent_ignores() {
+    List<String> program = new ArrayList<>(List.of("sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
+    program.addAll(PacelineJar.program());
+    try (RunningAgent agent = RunningAgent.start(program, directory, "deaf")) {
+      PacelineJar.finish(new ProcessBuilder("sh", "-c", "kill -INT " + agent.pid()));
+      assertThat(agent.awaitEnd()).isZero();
+      assertThat(agent.log()).contains("left the cluster");
+    }
   }
 }

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 final class RunningAgent implements AutoCloseable {
   private static final Pattern BANNER =
       Pattern.compile(
-          "(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+)(?:, WAN (?<wan>\\S+))?\\R");
+          "(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+)(?:, WAN"
+              + " (?<wan>[^\\s,]+))?.*\\R");
 
   private final String name;
   private final ChildProcess process;
@@ -107,6 +108,12 @@ final class RunningAgent implements AutoCloseable {
 
   String wan() {
     return banner.group("wan");
+  }
+
+  /** The agent writes its log in the background, so a line may arrive after a response. */
+  void awaitLog(String regex) {
+    Pattern line = Pattern.compile(regex);
+    process.await("the log line " + regex, () -> line.matcher(log()).find());
   }
 
   long pid() {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Interop;
+import io.paceline.testing.TestCa;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,7 @@ class SystemdIT {
     try (InitSystem system = InitSystem.start(directory)) {
       configure(system, "node: unit");
       assertThat(system.run("systemctl", "start", "paceline").err()).isEmpty();
-      eventually(() -> answers(system));
+      assertThat(system.run("curl", "-s", "127.0.0.1:8500/readyz").out()).isEqualTo("ready\n");
       String first = system.property("MainPID");
       assertThat(system.run("stat", "-c", "%U %a", "/var/lib/paceline").out())
           .isEqualTo("paceline 700\n");
@@ -55,9 +57,9 @@ class SystemdIT {
       eventually(() -> system.property("NRestarts").equals("1") && answers(system));
 
       String second = system.property("MainPID");
-      awaitLog(system, "unit is up", "unit is up"); // DNS answers before the start has ended
+      eventually(() -> system.property("ActiveState").equals("active"));
       assertThat(system.run("systemctl", "reload", "paceline").err()).isEmpty();
-      awaitLog(system, "nothing to reload");
+      awaitLog(system, "read the configuration file");
       assertThat(system.property("MainPID")).isEqualTo(second);
 
       assertThat(system.run("systemctl", "restart", "paceline").err()).isEmpty();
@@ -96,11 +98,46 @@ class SystemdIT {
   void a_permanent_error_causes_no_restart() throws IOException {
     try (InitSystem system = InitSystem.start(directory)) {
       configure(system, "bind: 0.0.0.0:7946"); // without a key
-      system.run("systemctl", "start", "paceline");
+      assertThat(system.run("systemctl", "start", "paceline").exitCode()).isNotZero();
       eventually(() -> system.property("ActiveState").equals("failed"));
       assertThat(system.property("NRestarts")).isEqualTo("0");
-      awaitLog(system, "--key-file");
+      await().until(() -> errors(system).contains("--key-file"));
     }
+  }
+
+  @Test
+  void a_reload_works_over_https_and_fails_for_an_invalid_file() throws IOException {
+    TestCa.Issued files = new TestCa(directory, "ca").issue("unit.example");
+    try (InitSystem system = InitSystem.start(directory)) {
+      configure(
+          system,
+          "{node: unit, http: \"127.0.0.2:8501\", http-anonymous: none, service-dir:"
+              + " /etc/paceline/services, http-cert-file: /etc/paceline/http.pem, http-key-file:"
+              + " /etc/paceline/http.key}");
+      String install =
+          "cd /etc/paceline && mkdir services && echo \"$0\" >http.pem && echo \"$1\" >http.key"
+              + " && chown paceline http.key && chmod 600 http.key";
+      system.run(
+          "sh",
+          "-c",
+          install,
+          Files.readString(files.certificate()),
+          Files.readString(files.key()));
+      assertThat(system.run("systemctl", "start", "paceline").err()).isEmpty();
+      assertThat(system.run("systemctl", "reload", "paceline").err()).isEmpty();
+
+      system.run(
+          "sh", "-c", "echo 'service: {name: web, prot: 80}' >/etc/paceline/services/web.yaml");
+      assertThat(system.run("systemctl", "reload", "paceline").exitCode()).isNotZero();
+
+      assertThat(system.property("ActiveState")).isEqualTo("active");
+      await().until(() -> errors(system).contains("web.yaml:1:"));
+      assertThat(errors(system)).doesNotContain("[INFO]", "<3>");
+    }
+  }
+
+  private static String errors(InitSystem system) {
+    return system.run("journalctl", "-u", "paceline", "--priority", "err").out();
   }
 
   /** More often than the five times after which systemd gives up by default. */
@@ -110,7 +147,9 @@ class SystemdIT {
       configure(system, "{node: unit, bind: 192.0.2.1, allow-unencrypted: true}");
       system.run("mkdir", "-p", "/run/systemd/system/paceline.service.d");
       String quick =
-          "printf '[Service]\\nRestartSec=10ms\\n' >/run/systemd/system/paceline.service.d/quick.conf";
+          "printf '[Service]\\n"
+              + "RestartSec=10ms\\n"
+              + "' >/run/systemd/system/paceline.service.d/quick.conf";
       system.run("sh", "-c", quick);
       system.run("systemctl", "daemon-reload");
       system.run("systemctl", "start", "paceline");

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -224,5 +225,13 @@ class AgentOptionsTest {
 
   private static GossipConfig config(String line) throws IOException {
     return Agents.member(line).gossip().orElseThrow();
+  }
+
+  @Test
+  void peers_wait_by_default_for_an_agent_whose_supervisor_signals_a_restart() {
+    String unit = "--skip-leave-on-interrupt true --leave-on-terminate true";
+    assertThat(Agents.options(unit).restartGrace()).contains(Duration.ofSeconds(30));
+    assertThat(Agents.options(unit + " --restart-grace 0s").restartGrace()).isEmpty();
+    assertThat(Agents.options("--skip-leave-on-interrupt true").restartGrace()).isEmpty();
   }
 }

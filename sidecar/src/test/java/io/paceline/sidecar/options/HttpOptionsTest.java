@@ -76,10 +76,7 @@ class HttpOptionsTest {
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining("chmod 600");
     Path tokens = file("tokens", "X", new byte[100], "rw-rw-rw-");
-    assertThatThrownBy(() -> token(tokens))
-        .isInstanceOf(KeyFileException.class)
-        .hasMessageContaining("tokens file")
-        .hasMessageContaining("chmod o-w");
+    assertThat(Agents.error(4, "--http-tokens " + tokens)).contains("tokens file", "chmod o-w");
   }
 
   @Test
@@ -103,18 +100,35 @@ class HttpOptionsTest {
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining("noise has no certificate")
         .hasMessageNotContaining("a5ecret");
-    assertThatThrownBy(() -> token(noise))
-        .isInstanceOf(KeyFileException.class)
-        .hasMessageContaining("line 1: expected NAME sha256:HASH RIGHTS")
-        .hasMessageNotContaining("a5ecret");
+    assertThat(Agents.error(4, "--http-tokens " + noise))
+        .contains("line 1: expected NAME sha256:HASH RIGHTS")
+        .doesNotContain("a5ecret");
+  }
+
+  @Test
+  void tokens_that_can_be_bypassed_or_overheard_cause_a_warning() throws IOException {
+    InetAddress network = InetAddress.getByName("10.0.0.1");
+    assertThat(Agents.options("--http-tokens t").tokenWarnings(LOOPBACK.getAddress()))
+        .singleElement()
+        .asString()
+        .contains("--key-file");
+    assertThat(Agents.options("--http-anonymous read").tokenWarnings(network))
+        .singleElement()
+        .asString()
+        .contains("--key-file");
+    assertThat(Agents.options("--http-tokens t --key-file k").tokenWarnings(network))
+        .singleElement()
+        .asString()
+        .contains("--http-cert-file");
+    assertThat(
+            Agents.options("--http-tokens t --key-file k --http-cert-file c")
+                .tokenWarnings(network))
+        .isEmpty();
+    assertThat(Agents.options("").tokenWarnings(LOOPBACK.getAddress())).isEmpty();
   }
 
   private static HttpSecurity tls(Path certificate, Path key) throws IOException {
     return security("--http-cert-file", certificate.toString(), "--http-key-file", key.toString());
-  }
-
-  private static HttpSecurity token(Path file) throws IOException {
-    return security("--http-tokens", file.toString());
   }
 
   private static HttpSecurity security(String... words) throws IOException {

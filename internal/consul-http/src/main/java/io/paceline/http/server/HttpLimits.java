@@ -38,6 +38,9 @@ final class HttpLimits {
   static final int CONNECTIONS_MAX =
       (int) Math.max(256, Math.min(10_240, HeapShare.HTTP_CONNECTIONS.bytes() / (5 << 10)));
 
+  /** The connections at the address for metrics and probes. */
+  static final int METRICS_CONNECTIONS_MAX = 64;
+
   /** From the first byte of a request (of a connection, for its first request) to its last. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 

@@ -25,6 +25,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.memory.FairBudget;
 import io.paceline.ratelimit.ConnectionSlots;
@@ -47,13 +48,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class HttpServer implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
+  private final ListenException.Protocol protocol;
   private final EventLoopGroup loop;
   private final ChannelGroup connections;
   private final ServerBootstrap bootstrap;
   private volatile Channel listener;
 
   private HttpServer(
-      EventLoopGroup loop, ChannelGroup connections, ServerBootstrap bootstrap, Channel listener) {
+      ListenException.Protocol protocol,
+      EventLoopGroup loop,
+      ChannelGroup connections,
+      ServerBootstrap bootstrap,
+      Channel listener) {
+    this.protocol = protocol;
     this.bootstrap = bootstrap;
     this.loop = loop;
     this.connections = connections;
@@ -72,6 +79,24 @@ public final class HttpServer implements AutoCloseable {
     return start(address, handler, security, faults, HttpLimits.READ_DEADLINE, HttpLimits.IDLE_MAX);
   }
 
+  /**
+   * Binds and starts a server for metrics and probes. It speaks plain HTTP, has room for few
+   * connections, and serves only the routes that need no right.
+   *
+   * @throws BindException if the address cannot be bound
+   */
+  public static HttpServer startForMetrics(
+      InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
+    return start(
+        ListenException.Protocol.METRICS,
+        address,
+        handler,
+        new HttpSecurity(HttpTokens.NONE::identify, Rights.NONE, Optional.empty()),
+        faults,
+        HttpLimits.READ_DEADLINE,
+        HttpLimits.IDLE_MAX);
+  }
+
   static HttpServer start(
       InetSocketAddress address,
       HttpHandler handler,
@@ -80,6 +105,23 @@ public final class HttpServer implements AutoCloseable {
       Duration readDeadline,
       Duration idle)
       throws IOException {
+    return start(
+        ListenException.Protocol.HTTP, address, handler, security, faults, readDeadline, idle);
+  }
+
+  private static HttpServer start(
+      ListenException.Protocol protocol,
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      Duration readDeadline,
+      Duration idle)
+      throws IOException {
+    int connectionsMax =
+        protocol == ListenException.Protocol.METRICS
+            ? HttpLimits.METRICS_CONNECTIONS_MAX
+            : HttpLimits.CONNECTIONS_MAX;
     boolean epoll = Epoll.isAvailable();
     EventLoopGroup loop = newLoop(epoll);
     ChannelGroup connections = new DefaultChannelGroup(loop.next());
@@ -99,11 +141,13 @@ public final class HttpServer implements AutoCloseable {
                     new AccessGuard(address, security),
                     security.tls(),
                     connections,
+                    ConnectionSlots.withFairShares(connectionsMax),
                     faults,
                     readDeadline,
                     idle));
     try {
-      return new HttpServer(loop, connections, bootstrap, bind(bootstrap, address));
+      return new HttpServer(
+          protocol, loop, connections, bootstrap, bind(protocol, bootstrap, address));
     } catch (ListenException e) {
       stop(loop);
       throw e;
@@ -116,12 +160,12 @@ public final class HttpServer implements AutoCloseable {
     return epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
   }
 
-  private static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)
+  private static Channel bind(
+      ListenException.Protocol protocol, ServerBootstrap bootstrap, InetSocketAddress address)
       throws ListenException {
     var bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw new ListenException(
-          ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
+      throw new ListenException(protocol, Transport.TCP, address, bound.cause());
     }
     return bound.channel();
   }
@@ -133,7 +177,7 @@ public final class HttpServer implements AutoCloseable {
    */
   public synchronized void rebind(InetAddress ip) throws IOException {
     Channel old = listener;
-    listener = bind(bootstrap, new InetSocketAddress(ip, address().getPort()));
+    listener = bind(protocol, bootstrap, new InetSocketAddress(ip, address().getPort()));
     old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
 
@@ -165,8 +209,7 @@ public final class HttpServer implements AutoCloseable {
     private final AccessGuard guard;
     private final Optional<PemTls> tls;
     private final ChannelGroup connections;
-    private final ConnectionSlots slots =
-        ConnectionSlots.withFairShares(HttpLimits.CONNECTIONS_MAX);
+    private final ConnectionSlots slots;
     private final FairBudget<InetAddress> requests =
         new FairBudget<>(HttpLimits.REQUESTS_BYTES_MAX);
     private final ResponseBudget responses;
@@ -180,12 +223,14 @@ public final class HttpServer implements AutoCloseable {
         AccessGuard guard,
         Optional<PemTls> tls,
         ChannelGroup connections,
+        ConnectionSlots slots,
         Faults faults,
         Duration readDeadline,
         Duration idle) {
       this.handler = handler;
       this.guard = guard;
       this.tls = tls;
+      this.slots = slots;
       this.connections = connections;
       this.faults = faults;
       this.responses = new ResponseBudget(HttpLimits.RESPONSES_BYTES_MAX, System::nanoTime, faults);

@@ -1,0 +1,106 @@
+package io.paceline.sidecar.agent;
+
+import io.paceline.concurrent.LoggingScheduler;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.sidecar.api.ReloadReport;
+import io.paceline.sidecar.options.AgentOptions;
+import io.paceline.sidecar.options.AgentSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files that the agent reads while it runs: the configuration, the service files, and the
+ * tokens and keys. It reloads them on request, and knows which of them are invalid. Thread-safe.
+ */
+final class AgentFiles implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
+
+  /** A file of secrets is otherwise read only when it is used, which may be rare. */
+  private static final long CHECK_SECONDS = 10;
+
+  private final AgentOptions options;
+  private final Optional<DefinedServices> services;
+  private final LoggingScheduler thread = new LoggingScheduler(new OwnedThreads("paceline-reload"));
+
+  // Written only on that thread.
+  private volatile List<String> secretErrors = List.of();
+  private volatile List<String> configErrors = List.of();
+
+  AgentFiles(AgentOptions options, Optional<DefinedServices> services) {
+    this.options = options;
+    this.services = services;
+    if (options.files().hasSecrets()) {
+      thread.scheduleWithFixedDelay(this::readSecrets, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Returns whether the service files, if there are any, have been applied once. */
+  boolean hasStarted() {
+    return services.map(DefinedServices::hasStarted).orElse(true);
+  }
+
+  /** Returns one message for each error in the files, as they were last read. */
+  List<String> problems() {
+    List<String> ofServices = services.map(DefinedServices::problems).orElse(List.of());
+    return Stream.of(configErrors, ofServices, secretErrors).flatMap(List::stream).toList();
+  }
+
+  /** Reads all files now, and logs the outcome. */
+  CompletableFuture<ReloadReport> reload() {
+    return services
+        .map(DefinedServices::reload)
+        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+        .thenApplyAsync(serviceErrors -> reloadOthers(), thread);
+  }
+
+  private ReloadReport reloadOthers() {
+    List<String> outcome = new ArrayList<>();
+    services.ifPresent(defined -> outcome.add("read the service files"));
+    if (options.files().hasSecrets()) {
+      readSecrets();
+      outcome.add("read the files of tokens and DNS update keys");
+    }
+    if (options.get(AgentSettings.CONFIG).isPresent()) {
+      readConfig(outcome);
+    }
+    if (outcome.isEmpty() && configErrors.isEmpty()) {
+      outcome.add("nothing to reload: there is no --config, --service-dir or file of tokens");
+    }
+    List<String> errors = problems();
+    if (errors.isEmpty()) {
+      log.info("reload: {}", String.join("; ", outcome));
+    } else {
+      log.error("reload failed in part: {}", String.join("; ", errors));
+    }
+    return new ReloadReport(outcome, errors);
+  }
+
+  private void readSecrets() {
+    secretErrors = options.files().reloadSecrets();
+  }
+
+  private void readConfig(List<String> outcome) {
+    try {
+      AgentOptions.Changes changes = options.reread();
+      configErrors = List.of();
+      outcome.add("read the configuration file");
+      changes.applied().forEach(name -> outcome.add("applied the new " + name));
+      changes
+          .needRestart()
+          .forEach(name -> outcome.add(name + " has changed, and needs a restart"));
+    } catch (IllegalArgumentException e) {
+      configErrors = List.of(e.getMessage() + "; the agent would not start with this file");
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,63 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.http.access.Right;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * {@code /healthz}: whether the threads that own the agent's state still run their tasks. It does
+ * not depend on peers, Consul, the disk or the log, because a restart would not repair those.
+ * Thread-safe.
+ */
+public final class LivenessApi {
+  private final Map<String, Supplier<CompletableFuture<?>>> threads;
+  private final Duration timeout;
+
+  // Guarded by this. Requests share a round, so that a stuck thread collects only one task.
+  private CompletableFuture<Void> round = Futures.DONE;
+  private CompletableFuture<HttpReply> verdict = new CompletableFuture<>();
+
+  /**
+   * Creates the endpoint.
+   *
+   * @param threads by their names; each gives its thread a task, and completes when that has run
+   * @param timeout how long a task may wait before its thread counts as stuck
+   */
+  public LivenessApi(Map<String, Supplier<CompletableFuture<?>>> threads, Duration timeout) {
+    this.threads = threads;
+    this.timeout = timeout;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.get("/healthz", Right.NONE, call -> check());
+  }
+
+  private synchronized CompletableFuture<HttpReply> check() {
+    if (round.isDone()) {
+      Map<String, CompletableFuture<?>> tasks = new TreeMap<>();
+      threads.forEach((name, task) -> tasks.put(name, task.get()));
+      round = CompletableFuture.allOf(tasks.values().toArray(CompletableFuture<?>[]::new));
+      verdict =
+          SharedThreads.failAfter(timeout, round.copy()).handle((ok, failure) -> reply(tasks));
+    }
+    return verdict;
+  }
+
+  /** A task that has failed belongs to a thread that responds, or to an agent that is stopping. */
+  private HttpReply reply(Map<String, CompletableFuture<?>> tasks) {
+    String stuck =
+        tasks.entrySet().stream()
+            .filter(task -> !task.getValue().isDone())
+            .map(task -> "the thread for " + task.getKey() + " is stuck\n")
+            .collect(Collectors.joining());
+    return stuck.isEmpty() ? HttpReply.text(200, "ok\n") : HttpReply.text(503, stuck);
+  }
+}

@@ -1,0 +1,52 @@
+package io.paceline.sidecar.cli;
+
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.HostnameVerifier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocketFactory;
+
+/** How a command verifies the certificate of an agent that speaks HTTPS. */
+record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
+  /** Trusts a certificate that this authority has issued for the agent's address. */
+  static AgentTrust ofAuthority(Path file) throws IOException {
+    return new AgentTrust(
+        PemTls.client(file).context().getSocketFactory(),
+        HttpsURLConnection.getDefaultHostnameVerifier());
+  }
+
+  /**
+   * Trusts the agent's own certificate, which is the first in this file. It need not name the
+   * loopback address at which the command connects.
+   */
+  static AgentTrust ofCertificate(Path file) throws IOException {
+    SSLSocketFactory sockets = PemTls.client(file).context().getSocketFactory();
+    try (InputStream pem = Files.newInputStream(file)) {
+      Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(pem);
+      return new AgentTrust(sockets, (host, session) -> presents(session, own));
+    } catch (CertificateException e) {
+      throw new IOException(file + " does not begin with a certificate", e);
+    }
+  }
+
+  private static boolean presents(SSLSession session, Certificate expected) {
+    try {
+      return session.getPeerCertificates()[0].equals(expected);
+    } catch (SSLPeerUnverifiedException e) {
+      return false;
+    }
+  }
+
+  void applyTo(HttpsURLConnection connection) {
+    connection.setSSLSocketFactory(sockets);
+    connection.setHostnameVerifier(names);
+  }
+}

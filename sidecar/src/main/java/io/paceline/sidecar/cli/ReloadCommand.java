@@ -1,0 +1,40 @@
+package io.paceline.sidecar.cli;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.paceline.validation.DisplayText;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "reload",
+    description = {
+      "Make the agent read its files again.",
+      "The agent reads its configuration, its service files and its tokens. The command says what"
+          + " was applied and which options need a restart. If a file is invalid, it names the"
+          + " error and exits with code 6."
+    },
+    mixinStandardHelpOptions = true)
+final class ReloadCommand implements Callable<Integer> {
+  @Mixin private final AgentConnection agent = new AgentConnection();
+
+  @Override
+  public Integer call() throws CommandFailure {
+    String json = agent.client().put("/v1/agent/reload?report", "");
+    JsonObject report = JsonParser.parseString(json).getAsJsonObject();
+    agent.print(json, answer -> String.join("\n", texts(report, "Outcome")));
+    List<String> errors = texts(report, "Errors");
+    if (!errors.isEmpty()) {
+      throw new CommandFailure(ExitCode.REFUSED, String.join("; ", errors));
+    }
+    return ExitCode.OK.status();
+  }
+
+  private static List<String> texts(JsonObject report, String field) {
+    return report.getAsJsonArray(field).asList().stream()
+        .map(text -> DisplayText.line(text.getAsString()))
+        .toList();
+  }
+}

@@ -1,0 +1,69 @@
+package io.paceline.sidecar.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollDomainDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.paceline.sidecar.agent.Agent;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/** Tells systemd that the agent has started, as a unit with {@code Type=notify} expects. */
+final class Systemd {
+  /** An agent that cannot reach its cluster must not hold up the boot of its host. */
+  private static final Duration READY_WAIT_MAX = Duration.ofSeconds(5);
+
+  private Systemd() {}
+
+  /**
+   * Waits until the agent is ready, and sends the datagram of sd_notify(3). It does nothing unless
+   * systemd has named a socket for that.
+   */
+  static void notifyWhenReady(Agent agent) throws InterruptedException {
+    String socket = System.getenv("NOTIFY_SOCKET");
+    if (socket == null || socket.isEmpty()) {
+      return;
+    }
+    agent.awaitReady(READY_WAIT_MAX);
+    try {
+      Sender.send(socket, "READY=1");
+    } catch (IOException | LinkageError e) {
+      LoggerFactory.getLogger(Systemd.class)
+          .error("could not notify systemd; give the unit Type=exec instead: {}", e.toString());
+    }
+  }
+
+  /** The JDK has no Unix datagram sockets. Only an agent under systemd loads these of Netty. */
+  private static final class Sender {
+    static void send(String socket, String state) throws IOException, InterruptedException {
+      String path = socket.replaceFirst("^@", "\0"); // the abstract namespace
+      EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+      try {
+        Channel channel =
+            new Bootstrap()
+                .group(loop)
+                .channel(EpollDomainDatagramChannel.class)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(new DomainSocketAddress(path))
+                .await()
+                .channel();
+        Throwable failure =
+            channel.writeAndFlush(Unpooled.copiedBuffer(state, UTF_8)).await().cause();
+        if (failure != null) {
+          throw new IOException("could not write to " + socket, failure);
+        }
+      } finally {
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(); // it closes the channel
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.paceline.sidecar.log;
+
+import ch.qos.logback.classic.Level;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The journal of systemd as the reader of standard error. It takes the priority of a line from a
+ * prefix such as {@code <4>}, and removes that prefix (see sd-daemon(3)).
+ */
+public final class Journal {
+  private static final boolean IS_STDERR = isStderr(System.getenv("JOURNAL_STREAM"));
+
+  private Journal() {}
+
+  /** Returns whether standard error goes to the journal. */
+  public static boolean isStderr() {
+    return IS_STDERR;
+  }
+
+  /** A child process inherits the variable even if its output is redirected, so it is compared. */
+  private static boolean isStderr(@Nullable String deviceAndInode) {
+    if (deviceAndInode == null) {
+      return false;
+    }
+    try {
+      Map<String, Object> file = Files.readAttributes(Path.of("/proc/self/fd/2"), "unix:dev,ino");
+      return deviceAndInode.equals(file.get("dev") + ":" + file.get("ino"));
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /** Returns a text for standard error, with the priority of an error if that is the journal. */
+  public static String asError(String lines) {
+    return withPriority(Level.ERROR, lines);
+  }
+
+  static String withPriority(Level level, String lines) {
+    return IS_STDERR ? lines.replaceAll("(?m)^", "<" + priority(level) + ">") : lines;
+  }
+
+  private static int priority(Level level) {
+    return switch (level.toInt()) {
+      case Level.ERROR_INT -> 3;
+      case Level.WARN_INT -> 4;
+      case Level.INFO_INT -> 6;
+      default -> 7;
+    };
+  }
+}

@@ -1,0 +1,53 @@
+package io.paceline.sidecar.options;
+
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.settings.Setting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How a command reaches the agent of this host, according to the agent's configuration file. So the
+ * commands, and the systemd unit that runs one for a reload, go on working when an operator moves
+ * the HTTP port or enables HTTPS.
+ *
+ * @param address the agent's HTTP address; loopback if it listens on all addresses
+ * @param certificate the file of the certificate that the agent presents, if it speaks HTTPS
+ */
+public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
+  private static final String CONFIG = "/etc/paceline/paceline.yaml";
+
+  /**
+   * Reads the file of {@code $PACELINE_CONFIG}, or else that of the systemd unit.
+   *
+   * @return absent if that file is missing, unreadable or invalid
+   */
+  public static Optional<HostAgent> find(Map<String, String> environment) {
+    Path config = Path.of(environment.getOrDefault(AgentSettings.CONFIG.variable(), CONFIG));
+    if (!Files.isReadable(config)) {
+      return Optional.empty();
+    }
+    try {
+      Map<Setting<?>, List<String>> file =
+          ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE));
+      String bind = first(file, AgentSettings.HTTP).orElse(AgentSettings.HTTP_ADDRESS);
+      InetSocketAddress address = LocalAddress.parse(bind, AgentSettings.HTTP_PORT);
+      if (address.getAddress().isAnyLocalAddress()) {
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+      }
+      return Optional.of(
+          new HostAgent(address, first(file, AgentSettings.HTTP_CERT_FILE).map(Path::of)));
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> first(Map<Setting<?>, List<String>> file, Setting<?> setting) {
+    return Optional.ofNullable(file.get(setting)).map(texts -> texts.get(0));
+  }
+}

@@ -1,0 +1,136 @@
+package io.paceline.sidecar.agent;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.LogFormat;
+import io.paceline.testing.Promise;
+import io.paceline.testing.Secrets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What an agent does with invalid and changed files, at its start and at a reload. */
+@Timeout(120)
+class AgentFilesTest {
+  @TempDir private Path directory;
+
+  @AfterEach
+  void restoreTheLog() {
+    AgentLog.setStderr(Level.INFO, LogFormat.TEXT);
+  }
+
+  @Test
+  void a_restart_with_an_invalid_service_file_keeps_what_the_running_agent_kept() throws Exception {
+    Path files = Files.createDirectory(directory.resolve("services"));
+    Files.writeString(files.resolve("web.yaml"), "service: {name: web, port: 80}");
+    Files.writeString(files.resolve("shop.yaml"), "service: {name: shop, port: 81}");
+    String options = "--service-dir " + files + " --data-dir " + directory.resolve("data");
+    try (Agent agent = Agents.start("a", options)) {
+      Agents.put(agent, "reload", "");
+    }
+    Files.writeString(files.resolve("shop.yaml"), "service: {name: shop, prot: 81}");
+    Files.writeString(files.resolve("api.yaml"), "service: {name: api, port: 82}");
+    assertThat(Agents.error(2, options)).contains("shop.yaml:1:");
+
+    try (Agent agent = Agents.start("a", options)) {
+      assertThat(reload(agent)).contains("shop.yaml:1:");
+      assertThat(get(agent, "/v1/agent/services")).contains("\"web\"", "\"shop\"", "\"api\"");
+      assertThat(get(agent, "/metrics")).contains("paceline_agent_file_errors{node=\"a\"} 1.0");
+
+      Files.delete(files.resolve("shop.yaml"));
+      Agents.put(agent, "reload", "");
+      assertThat(get(agent, "/v1/agent/services")).doesNotContain("shop");
+      assertThat(get(agent, "/metrics")).contains("paceline_agent_file_errors{node=\"a\"} 0.0");
+    }
+  }
+
+  @Test
+  @Promise("T3")
+  void an_agent_with_an_invalid_file_of_tokens_starts_and_accepts_none() throws Exception {
+    String line = HttpTokens.line("ops", "secret", Rights.OPERATE);
+    Path tokens = Secrets.write(directory.resolve("tokens"), line + "a typo\n");
+    try (Agent agent = Agents.start("a", "--http-tokens " + tokens)) {
+      assertThat(get(agent, "/v1/agent/self?token=secret")).startsWith("Permission denied");
+      Files.writeString(tokens, line);
+      await().until(() -> get(agent, "/v1/agent/self?token=secret").startsWith("{"));
+    }
+  }
+
+  @Test
+  void a_reload_applies_the_log_level_and_names_what_needs_a_restart() throws Exception {
+    Path config = Files.writeString(directory.resolve("paceline.yaml"), "dc: one");
+    try (Agent agent = Agents.start("a", "--config " + config)) {
+      Files.writeString(config, "{dc: two, log-level: debug}");
+      assertThat(reload(agent))
+          .contains("applied the new log-level", "dc has changed, and needs a restart");
+      assertThat(LoggerFactory.getLogger(Agent.class).isDebugEnabled()).isTrue();
+      assertThat(reload(agent)).doesNotContain("log-level").contains("dc has changed");
+
+      Files.writeString(config, "log-levl: info");
+      assertThat(reload(agent)).contains("log-levl", "would not start");
+      assertThat(LoggerFactory.getLogger(Agent.class).isDebugEnabled()).isTrue();
+    }
+  }
+
+  @Test
+  void a_copy_of_a_data_directory_does_not_publish_the_services_of_the_original() throws Exception {
+    String options = "--data-dir " + directory;
+    try (Agent original = Agents.start("a", options)) {
+      Agents.put(original, "service/register", "{'Name': 'web', 'Address': '10.0.0.1'}");
+    }
+    try (Agent again = Agents.start("A", options)) {
+      assertThat(get(again, "/v1/agent/services")).contains("web");
+    }
+    try (Agent clone = Agents.start("b", options)) {
+      assertThat(get(clone, "/v1/agent/services")).doesNotContain("web");
+    }
+    assertThat(directory.resolve("registrations.former")).isNotEmptyFile();
+  }
+
+  @Test
+  @Promise("T3")
+  void the_address_for_metrics_needs_no_token_and_serves_nothing_else() throws Exception {
+    try (Agent agent = Agents.start("a", "--http-anonymous none --metrics 127.0.0.1:0")) {
+      InetSocketAddress metrics = agent.metricsAddress().orElseThrow();
+      assertThat(send(metrics, "GET", "/metrics")).startsWith("# HELP");
+      assertThat(send(metrics, "GET", "/healthz")).isEqualTo("ok\n");
+      await().until(() -> send(metrics, "GET", "/readyz").equals("ready\n"));
+      assertThat(send(metrics, "GET", "/v1/agent/self")).startsWith("Invalid URL path");
+      assertThat(get(agent, "/metrics")).startsWith("Permission denied");
+    }
+  }
+
+  private static String reload(Agent agent) throws IOException {
+    return send(agent.httpAddress(), "PUT", "/v1/agent/reload?report");
+  }
+
+  private static String get(Agent agent, String path) throws IOException {
+    return send(agent.httpAddress(), "GET", path);
+  }
+
+  private static String send(InetSocketAddress to, String method, String path) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + to.getPort() + path);
+    HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection();
+    request.setRequestMethod(method);
+    try (InputStream body =
+        request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
+      return new String(body.readAllBytes(), UTF_8);
+    }
+  }
+}
