@@ -3,6 +3,92 @@
 # Each test has series that must not fire the alert, beside those that must.
 rule_files: [alerts.yaml]
 tests:
+  - name: a service fails its checks, and another loses its only host
+    interval: 1m
+    input_series:
+      - {series: 'paceline_service_instances{job="east", instance="a", service="billing", status="passing"}', values: 1 0x7}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="billing", status="warning"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="billing", status="critical"}', values: 0 1x7}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="mail", status="passing"}', values: 1 0x7}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="mail", status="warning"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="mail", status="lost"}', values: 0 1x7}
+      - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="passing"}', values: 1 stale}
+      - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="warning"}', values: 0 stale}
+    alert_rule_test:
+      - {alertname: PacelineServiceDown, eval_time: 2m, exp_alerts: []}
+      - alertname: PacelineServiceDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: east, service: billing}
+            exp_annotations:
+              summary: billing has no healthy instance in east.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+          - exp_labels: {severity: critical, job: east, service: mail}
+            exp_annotations:
+              summary: mail has no healthy instance in east.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+
+  - name: a restart, a scale-down to zero, a maintenance, and an agent that is cut off alone
+    interval: 1m
+    input_series:
+      - {series: 'paceline_service_instances{job="east", instance="a", service="restarted", status="passing"}', values: 1 0 0 1x5}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="restarted", status="warning"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="restarted", status="critical"}', values: 0 1 1 0x5}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="retired", status="passing"}', values: 2 1 stale}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="retired", status="warning"}', values: 0 0 stale}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="paused", status="passing"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="paused", status="warning"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="paused", status="maintenance"}', values: 1x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="fine", status="passing"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="a", service="fine", status="warning"}', values: 1x8}
+      - {series: 'paceline_service_instances{job="east", instance="isolated", service="fine", status="passing"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="isolated", service="fine", status="warning"}', values: 0x8}
+      - {series: 'paceline_service_instances{job="east", instance="isolated", service="fine", status="lost"}', values: 1x8}
+    alert_rule_test:
+      - {alertname: PacelineServiceDown, eval_time: 2m, exp_alerts: []}
+      - {alertname: PacelineServiceDown, eval_time: 3m, exp_alerts: []}
+      - {alertname: PacelineServiceDown, eval_time: 8m, exp_alerts: []}
+
+  - name: a zone is lost with its targets, but not a single host, a scale-down or an isolated agent
+    interval: 1m
+    input_series:
+      - {series: 'paceline_gossip_members{job="east", instance="a", status="alive"}', values: 30 20x7}
+      - {series: 'paceline_gossip_members{job="east", instance="a", status="failed"}', values: 0 10x7}
+      - {series: 'paceline_gossip_members{job="east", instance="lost", status="alive"}', values: 30 stale}
+      - {series: 'paceline_gossip_members{job="east", instance="lost", status="failed"}', values: 0 stale}
+      - {series: 'paceline_gossip_members{job="west", instance="a", status="alive"}', values: 29x8}
+      - {series: 'paceline_gossip_members{job="west", instance="a", status="failed"}', values: 1x8}
+      - {series: 'paceline_gossip_members{job="west", instance="b", status="alive"}', values: 29x8}
+      - {series: 'paceline_gossip_members{job="west", instance="b", status="failed"}', values: 1x8}
+      - {series: 'paceline_gossip_members{job="west", instance="isolated", status="alive"}', values: 1x8}
+      - {series: 'paceline_gossip_members{job="west", instance="isolated", status="failed"}', values: 29x8}
+      - {series: 'paceline_gossip_members{job="north", instance="a", status="alive"}', values: 30 10x7}
+      - {series: 'paceline_gossip_members{job="north", instance="a", status="failed"}', values: 0x8}
+    alert_rule_test:
+      - {alertname: PacelineManyMembersFailed, eval_time: 3m, exp_alerts: []}
+      - alertname: PacelineManyMembersFailed
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: east}
+            exp_annotations:
+              summary: 33.33% of the members of east have failed.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
+
+  - name: a file stays invalid, and another is corrected at once
+    interval: 1m
+    input_series:
+      - {series: 'paceline_agent_file_errors{node="a"}', values: 1x6}
+      - {series: 'paceline_agent_file_errors{node="b"}', values: 1 0x5}
+    alert_rule_test:
+      - {alertname: PacelineInvalidFile, eval_time: 4m, exp_alerts: []}
+      - alertname: PacelineInvalidFile
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: a}
+            exp_annotations:
+              summary: a cannot apply a file of services, tokens or options.
+              runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
+
   - name: an agent is down, not a restarted one or another program
     interval: 1m
     input_series:

@@ -3,6 +3,22 @@
 # The rules assume one scrape job for each cluster (datacenter), with "paceline" in its name.
 # Each runbook_url is a path in Paceline's repository: put the address of your copy in front of it.
 groups:
+  - name: paceline-services
+    rules:
+      # Several agents report each service. Instances that were deregistered, that are in maintenance, or whose member has left
+      # are out on purpose, so a deployment or a scale-down does not fire this.
+      - alert: PacelineServiceDown
+        expr: |
+          max by (job, service) (
+            sum by (job, instance, service) (paceline_service_instances{status=~"passing|warning"})
+          ) == 0
+          and max by (job, service) (paceline_service_instances{status=~"critical|lost"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service }} has no healthy instance in {{ $labels.job }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+
   - name: paceline-agent
     rules:
       - alert: PacelineAgentDown
@@ -21,6 +37,14 @@ groups:
         annotations:
           summary: Prometheus has no metrics of any Paceline member.
           runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+
+      - alert: PacelineInvalidFile
+        expr: paceline_agent_file_errors > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} cannot apply a file of services, tokens or options."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
 
       - alert: PacelineCertificateExpiring
         expr: paceline_tls_expiry_timestamp_seconds - time() < 14 * 86400
@@ -65,6 +89,19 @@ groups:
         annotations:
           summary: "Failed members in {{ $labels.job }}: {{ $value }}."
           runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
+
+      # A lost zone or switch, also if Prometheus cannot reach the lost side. The median ignores an agent that is cut off alone.
+      - alert: PacelineManyMembersFailed
+        expr: |
+          quantile by (job) (0.5,
+              sum by (job, instance) (paceline_gossip_members{status="failed"})
+            / sum by (job, instance) (paceline_gossip_members{status=~"alive|failed"})
+          ) >= 0.2
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the members of {{ $labels.job }} have failed."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
 
       - alert: PacelineClusterSplit
         expr: |

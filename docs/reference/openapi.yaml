@@ -378,7 +378,7 @@ paths:
     get:
       operationId: getOverview
       tags: [Agent]
-      summary: Get the DNS domain and the services that are down
+      summary: Get the problems of the agent and the cluster
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
@@ -665,9 +665,36 @@ components:
 
     Overview:
       type: object
-      required: [DNSDomain, Down]
+      required: [DNSDomain, Encrypted, Catalog, Problems, Failed, Down, Lost, Unhealthy, Events]
       properties:
         DNSDomain: {type: string, description: The domain that the agent answers DNS queries for.}
+        Encrypted: {type: boolean, description: Whether the agent has a gossip key.}
+        Catalog: {$ref: '#/components/schemas/Freshness'}
+        Problems:
+          type: array
+          description: What an operator has to correct at this agent, such as an invalid file. The texts may change.
+          items: {type: string}
+        Failed:
+          type: array
+          description: Up to 32 members that have failed or crashed.
+          items:
+            type: object
+            required: [Node, Cause]
+            properties:
+              Node: {type: string}
+              Cause: {type: string, description: The likely cause. The text may change.}
+        Lost:
+          type: array
+          description: Up to 4,096 instances of members that have failed or crashed, and have not come back.
+          items: {$ref: '#/components/schemas/InstanceChange'}
+        Unhealthy:
+          type: array
+          description: When each instance that is not passing got its status.
+          items: {$ref: '#/components/schemas/InstanceChange'}
+        Events:
+          type: array
+          description: The last 256 registrations, deregistrations and changes of status, oldest first.
+          items: {$ref: '#/components/schemas/InstanceChange'}
         Down:
           type: array
           description: The services that lost their last instance together with its member in the last 24 hours.
@@ -678,6 +705,16 @@ components:
               Service: {type: string}
               Node: {type: string, description: The member that had the last instance.}
               Since: {type: string, format: date-time}
+
+    InstanceChange:
+      type: object
+      required: [What, Service, ID, Node, Time]
+      properties:
+        What: {type: string, enum: [registered, deregistered, lost, passing, warning, critical]}
+        Service: {type: string}
+        ID: {type: string}
+        Node: {type: string}
+        Time: {type: string, format: date-time, description: When this agent saw the change.}
 
     MemberGone:
       type: object

@@ -84,6 +84,7 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.tls;
   exports io.paceline.hash to
+      io.paceline.sidecar,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip;

@@ -47,7 +47,8 @@ module io.paceline.gossip {
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
-      io.paceline;
+      io.paceline,
+      io.paceline.sidecar;
   exports io.paceline.gossip.serf to
       io.paceline,
       io.paceline.http,

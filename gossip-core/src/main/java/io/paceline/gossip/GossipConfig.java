@@ -230,7 +230,8 @@ public abstract class GossipConfig {
     all.putAll(LanPool.tags(wan(), wanPort));
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
-      all.put(CatalogProtocol.AGENT_TAG, "1");
+      String version = GossipConfig.class.getPackage().getImplementationVersion();
+      all.put(CatalogProtocol.AGENT_TAG, version == null ? "dev" : version);
     }
     return requireTags(all);
   }

@@ -51,7 +51,7 @@ class CrashWatchTest {
     GossipNode agent = nodes.start(config("agent").agent(true), a);
     awaitWatches(agent, 1);
     LoopbackNodes.awaitStatus(a, agent, MemberStatus.ALIVE);
-    assertThat(a.member("agent").orElseThrow().tags()).containsEntry("pl_agent", "1");
+    assertThat(a.member("agent").orElseThrow().tags()).containsKey("pl_agent");
     assertThat(LoopbackNodes.swimCount(a, "watches_opened")).isZero();
   }
 }

@@ -30,12 +30,12 @@ final class FairShares {
   private static final int MAINTENANCE_BYTES = 1_536;
 
   private record Tenant(Origin.Kind kind, String name, Optional<ServiceToken> consulToken) {
-    /** The ID of a pod's instance is {@code pod:NAMESPACE:NAME}. */
+    /** The ID of a pod's instance begins with {@code pod:NAMESPACE:}. */
     static Tenant of(LocalService service) {
       Origin origin = service.origin();
       String name =
           origin.kind() == Origin.Kind.POD
-              ? service.key().replaceFirst("[^:]*$", "")
+              ? service.key().replaceFirst("^(pod:[^:]*):.*", "$1")
               : origin.name();
       // Clients without a token of the agent are told apart by their tokens for Consul.
       return new Tenant(origin.kind(), name, name.isEmpty() ? service.token() : Optional.empty());

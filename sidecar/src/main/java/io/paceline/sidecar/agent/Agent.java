@@ -34,6 +34,8 @@ import io.paceline.sidecar.api.MonitorApi;
 import io.paceline.sidecar.api.OverviewApi;
 import io.paceline.sidecar.api.OwnerTokenApi;
 import io.paceline.sidecar.api.PageApi;
+import io.paceline.sidecar.api.ServiceHistory;
+import io.paceline.sidecar.api.ServiceMetrics;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.secrets.OwnerToken;
@@ -78,6 +80,7 @@ public final class Agent implements AutoCloseable {
   private final Optional<Duration> restartGrace;
   private final AgentPods pods;
   private final AgentFiles files;
+  private final ServiceHistory history;
   private final MetricsApi metricsApi;
   private final LivenessApi liveness;
   private final HttpApi api;
@@ -94,14 +97,16 @@ public final class Agent implements AutoCloseable {
       paceline = options.paceline().prepare();
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
-      paceline.node().listen(new MemberLog(left::countDown));
+      paceline.node().listen(new MemberLog(paceline.node()::suspicionHistory, left::countDown));
+      history = ServiceHistory.follow(paceline.node(), paceline.node().catalog());
       certificates = parts.add(new CertificateMonitor(options.files().certificates()));
       Optional<Path> data = options.get(Settings.DATA_DIR);
       Optional<DefinedServices> defined =
           serviceDirectory(options)
               .map(from -> parts.add(DefinedServices.start(from, paceline.registry(), data)));
       files = parts.add(new AgentFiles(options, defined));
-      metricsApi = new MetricsApi(paceline.node(), paceline.catalog(), this::otherMetrics, pods::isLoading);
+      metricsApi =
+          new MetricsApi(paceline.node(), paceline.catalog(), this::otherMetrics, pods::isLoading);
       liveness = liveness();
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
@@ -230,7 +235,15 @@ public final class Agent implements AutoCloseable {
             .routes(liveness::addTo)
             .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)
-            .routes(new OverviewApi(paceline.catalog(), node.catalog(), domain)::addTo)
+            .routes(
+                new OverviewApi(
+                        node,
+                        paceline.catalog(),
+                        history,
+                        domain,
+                        options.hasGossipKey(),
+                        this::problems)
+                    ::addTo)
             .routes(PageApi::addTo);
     if (options.get(AgentSettings.DIAGNOSTICS).isPresent()) {
       api.routes(new DiagnosticsApi()::addTo);
@@ -265,6 +278,7 @@ public final class Agent implements AutoCloseable {
 
   private List<Metric> otherMetrics() {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name(), files.problems().size()));
+    metrics.addAll(ServiceMetrics.of(paceline.node(), history, paceline.catalog()));
     metrics.addAll(certificates.metrics());
     metrics.addAll(pods.metrics());
     metrics.addAll(HttpMetrics.of(httpFaults));
@@ -272,6 +286,18 @@ public final class Agent implements AutoCloseable {
     paceline.consul().ifPresent(consul -> metrics.addAll(consul.metrics()));
     paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns.status())));
     return metrics;
+  }
+
+  /** Returns what an operator has to correct at this agent. */
+  private List<String> problems() {
+    List<String> problems = new ArrayList<>(files.problems());
+    problems.addAll(certificates.problems());
+    if (paceline.consul().stream()
+        .flatMap(consul -> consul.metrics().stream())
+        .anyMatch(one -> one.name().equals("paceline.consul.registered") && one.value() == 0)) {
+      problems.add("some services of this agent are not registered in Consul; the log says why");
+    }
+    return problems;
   }
 
   private void logStart(AgentOptions options) {

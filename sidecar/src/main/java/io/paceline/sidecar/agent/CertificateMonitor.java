@@ -30,6 +30,12 @@ final class CertificateMonitor implements AutoCloseable {
     }
   }
 
+  /** Returns one message for each certificate that is not valid now. */
+  List<String> problems() {
+    Instant now = Instant.now();
+    return byUse.values().stream().flatMap(files -> files.invalidDates(now).stream()).toList();
+  }
+
   List<Metric> metrics() {
     return byUse.entrySet().stream()
         .flatMap(each -> CertificateMetrics.of(each.getKey(), each.getValue()).stream())

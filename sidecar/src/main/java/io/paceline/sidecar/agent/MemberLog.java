@@ -3,28 +3,45 @@ package io.paceline.sidecar.agent;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.http.changes.History;
+import io.paceline.sidecar.api.MemberDiagnosis;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line per member event, using Serf's event names. */
+/**
+ * Logs one line per member event, using Serf's event names. A failure is a warning with its cause.
+ */
 final class MemberLog implements MembershipListener {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);
 
+  private final Function<String, CompletableFuture<List<SuspicionEvent>>> histories;
   private final Runnable end;
 
   /**
+   * @param histories returns the suspicion history of a member
    * @param end stops the agent after it has lost a name conflict
    */
-  MemberLog(Runnable end) {
+  MemberLog(Function<String, CompletableFuture<List<SuspicionEvent>>> histories, Runnable end) {
+    this.histories = histories;
     this.end = end;
   }
 
   @Override
   public void onMembership(MembershipEvent event) {
-    log.info(line(event));
+    if (event instanceof MembershipEvent.Failed) {
+      // A listener may block. Waiting keeps the lines in the order of the events.
+      List<SuspicionEvent> history =
+          histories.apply(event.member().name()).exceptionally(stopped -> List.of()).join();
+      log.warn("{} ({})", line(event), MemberDiagnosis.cause(history));
+    } else {
+      log.info(line(event));
+    }
   }
 
   @Override

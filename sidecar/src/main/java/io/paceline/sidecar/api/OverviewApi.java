@@ -1,63 +1,135 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
+/**
+ * {@code /v1/paceline/overview}: what is wrong, and since when. The page and the commands {@code
+ * status} and {@code why} combine it with the members and the instances.
+ */
 public final class OverviewApi {
+  /** Each cause costs a task on the gossip thread, and the page asks after every change. */
+  private static final int CAUSES_MAX = 32;
+
+  private final GossipNode node;
   private final CatalogFront catalog;
+  private final ServiceHistory history;
   private final String dnsDomain;
-  private final DownServices down;
+  private final boolean encrypted;
+  private final Supplier<List<String>> problems;
 
-  /** For an agent that answers from this catalog, of which gossip's is a part. */
-  public OverviewApi(ServiceCatalog catalog, ServiceCatalog gossip, String dnsDomain) {
+  /**
+   * Creates the endpoint.
+   *
+   * @param catalog the one that clients read, with all its sources
+   * @param encrypted whether the agent has a gossip key
+   * @param problems what is wrong with this agent itself, apart from its catalog
+   */
+  public OverviewApi(
+      GossipNode node,
+      ServiceCatalog catalog,
+      ServiceHistory history,
+      String dnsDomain,
+      boolean encrypted,
+      Supplier<List<String>> problems) {
+    this.node = node;
     this.catalog = CatalogFront.of(catalog);
+    this.history = history;
     this.dnsDomain = dnsDomain;
-    // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
-
-    this.down = new DownServices(gossip::snapshot, InstantSource.system());
-    gossip.watchAll(changed -> down.update());
+    this.encrypted = encrypted;
+    this.problems = problems;
   }
 
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/overview",
         Right.READ,
-        call -> load().thenApply(loaded -> HttpReply.json(call, overview())));
+        call ->
+            loadDownServices()
+                .thenCompose(loaded -> failures())
+                .thenApply(failures -> HttpReply.json(call, overview(failures))));
   }
 
-  private CompletableFuture<Void> load() {
+  private CompletableFuture<Void> loadDownServices() {
     return CompletableFuture.allOf(
-        down.list().stream()
+        history.down().stream()
             .map(one -> catalog.load(one.service(), Scope.LOCAL))
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private record Overview(@SerializedName("DNSDomain") String dnsDomain, List<Lost> down) {}
+  private CompletableFuture<List<FailureJson>> failures() {
+    List<CompletableFuture<FailureJson>> each =
+        node.members().stream()
+            .filter(member -> member.status() == MemberStatus.FAILED || member.crashed())
+            .limit(CAUSES_MAX)
+            .map(Member::name)
+            .map(
+                name ->
+                    node.suspicionHistory(name)
+                        .thenApply(events -> new FailureJson(name, MemberDiagnosis.cause(events))))
+            .toList();
+    return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> each.stream().map(CompletableFuture::join).toList());
+  }
 
-  private record Lost(String service, String node, String since) {}
+  private record Overview(
+      @SerializedName("DNSDomain") String dnsDomain,
+      boolean encrypted,
+      CatalogJson catalog,
+      List<String> problems,
+      List<FailureJson> failed,
+      List<DownJson> down,
+      List<ChangeJson> lost,
+      List<ChangeJson> unhealthy,
+      List<ChangeJson> events) {}
 
-  private Overview overview() {
+  private record CatalogJson(String state, String reason) {}
+
+  private record FailureJson(String node, String cause) {}
+
+  private record DownJson(String service, String node, String since) {}
+
+  private record ChangeJson(
+      String what, String service, @SerializedName("ID") String id, String node, String time) {}
+
+  private Overview overview(List<FailureJson> failures) {
+    CatalogSnapshot snapshot = catalog.snapshot();
+    Freshness freshness = snapshot.sourceFreshness();
     return new Overview(
         dnsDomain,
-        down.list().stream()
-            .filter(
-                one -> catalog.snapshot().service(one.service()).isAbsent()) // Consul may have one
-            .map(
-                one ->
-                    new Lost(
-                        one.service(),
-                        one.node(),
-                        one.since().truncatedTo(ChronoUnit.MILLIS).toString()))
-            .toList());
+        encrypted,
+        new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
+        problems.get(),
+        failures,
+        history.down().stream()
+            .filter(one -> snapshot.service(one.service()).isAbsent()) // Consul may have one
+            .map(one -> new DownJson(one.service(), one.node(), one.since().toString()))
+            .toList(),
+        json(history.lost()),
+        json(history.unhealthy()),
+        json(history.events()));
+  }
+
+  private static List<ChangeJson> json(List<ServiceHistory.Change> changes) {
+    return changes.stream()
+        .map(
+            one ->
+                new ChangeJson(
+                    one.what(), one.service(), one.id(), one.node(), one.at().toString()))
+        .toList();
   }
 }

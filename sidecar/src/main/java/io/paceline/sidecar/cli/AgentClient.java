@@ -86,6 +86,18 @@ final class AgentClient {
     return request("GET", path, "");
   }
 
+  /** Returns the body of a successful response, or nothing if the status is 404. */
+  Optional<String> find(String path) throws CommandFailure {
+    try {
+      HttpURLConnection connection = open("GET", path, ANSWER_MAX);
+      return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND
+          ? Optional.empty()
+          : Optional.of(answer(connection));
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
   String put(String path, String body) throws CommandFailure {
     return request("PUT", path, body);
   }

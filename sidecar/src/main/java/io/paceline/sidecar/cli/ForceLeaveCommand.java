@@ -29,11 +29,21 @@ final class ForceLeaveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     String path = "/v1/agent/force-leave/" + AgentClient.encode(name);
-    agent.client().put(path + (prune ? "?prune" : ""), "");
+    AgentClient client = agent.client();
+    boolean alive =
+        Responses.objects(client.get("/v1/paceline/members")).stream()
+            .filter(member -> Responses.text(member, "Name").equals(name))
+            .anyMatch(member -> MembersCommand.status(member).equals("alive"));
+    client.put(path + (prune ? "?prune" : ""), "");
     if (agent.json()) {
       JsonObject done = new JsonObject();
       done.addProperty("Left", name);
       System.out.println(done);
+    } else if (alive) {
+      System.out.println(
+          name
+              + " is alive, so it will refute this and stay; to remove it, run 'paceline leave' on"
+              + " its host");
     } else {
       System.out.println(
           "marked "

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyFingerprint;
 import io.paceline.secrets.KeyFile;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +69,7 @@ final class KeysCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure {
     if (action.equals("list")) {
       agent.print(agent.client().get("/v1/operator/keyring?reveal=" + reveal), KeysCommand::table);
+      warnOfFailedMembers();
       return ExitCode.OK.status();
     }
     String method = METHODS.get(action);
@@ -85,7 +88,22 @@ final class KeysCommand implements Callable<Integer> {
     if (agent.json()) {
       System.out.println("{}");
     }
+    warnOfFailedMembers();
     return ExitCode.OK.status();
+  }
+
+  /** A member that was declared dead is not asked, so the operation succeeds without it. */
+  private void warnOfFailedMembers() throws CommandFailure {
+    String failed =
+        Responses.objects(agent.client().get("/v1/paceline/members")).stream()
+            .filter(member -> MembersCommand.status(member).equals("failed"))
+            .map(member -> Responses.text(member, "Name"))
+            .collect(Collectors.joining(", "));
+    if (!failed.isEmpty()) {
+      System.err.println(
+          "warning: failed members were not asked, and keep their old keys: "
+              + DisplayText.line(failed));
+    }
   }
 
   /** Install takes all keys of the file, use takes the first, and remove requires exactly one. */

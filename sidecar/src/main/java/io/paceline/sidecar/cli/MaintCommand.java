@@ -1,7 +1,10 @@
 package io.paceline.sidecar.cli;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -9,8 +12,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "maint",
     description = {
-      "Start or end maintenance of the agent's instances.",
-      "An instance in maintenance is critical, so clients do not choose it."
+      "Show, start or end maintenance of the agent's instances.",
+      "An instance in maintenance is critical, so clients do not choose it. Without options, the"
+          + " command only lists what is in maintenance."
     },
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {
@@ -22,11 +26,11 @@ import picocli.CommandLine.Option;
 final class MaintCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Option(
-      names = "--service",
-      paramLabel = "ID",
-      description = "ID of one instance (default: all instances of the agent)")
-  private String service = "";
+  @Option(names = "--service", paramLabel = "ID", description = "ID of one instance")
+  private @Nullable String service;
+
+  @Option(names = "--all", description = "all instances of the agent, instead of one ID")
+  private boolean all;
 
   @Option(
       names = "--reason",
@@ -39,8 +43,15 @@ final class MaintCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
+    if (service == null && !all && !off && reason.isEmpty()) {
+      agent.print(inMaintenance(agent.client()), MaintCommand::table);
+      return ExitCode.OK.status();
+    }
+    if (all == (service != null) || "".equals(service)) {
+      throw new IllegalArgumentException("give either --service with an ID, or --all");
+    }
     String path =
-        service.isEmpty()
+        service == null
             ? "/v1/agent/maintenance"
             : "/v1/agent/service/maintenance/" + AgentClient.encode(service);
     String query = "?enable=" + !off + "&reason=" + AgentClient.encode(reason);
@@ -51,9 +62,29 @@ final class MaintCommand implements Callable<Integer> {
       System.out.println(done);
     } else {
       System.out.println(
-          (service.isEmpty() ? "all services of the agent" : "service " + service)
+          (all ? "all services of the agent" : "service " + service)
               + (off ? ": maintenance has ended" : ": in maintenance; end it with --off"));
     }
     return ExitCode.OK.status();
+  }
+
+  /** Returns the checks that stand for a maintenance, as a JSON array. */
+  private static String inMaintenance(AgentClient client) throws CommandFailure {
+    JsonArray checks = new JsonArray();
+    Responses.objects(client.get("/v1/agent/checks")).stream()
+        .filter(
+            check -> Responses.text(check, "CheckID").matches("(?s)_(node|service)_maintenance.*"))
+        .forEach(checks::add);
+    return checks.toString();
+  }
+
+  private static String table(String json) {
+    List<JsonObject> checks = Responses.objects(json);
+    Table table = new Table("ID", "REASON");
+    for (JsonObject check : checks) {
+      String id = Responses.text(check, "ServiceID");
+      table.row(id.isEmpty() ? "(all instances)" : id, Responses.text(check, "Notes"));
+    }
+    return checks.isEmpty() ? "nothing is in maintenance" : table.toString();
   }
 }

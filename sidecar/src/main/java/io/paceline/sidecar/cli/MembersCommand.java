@@ -4,12 +4,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.replication.CatalogProtocol;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
     name = "members",
@@ -20,22 +21,41 @@ final class MembersCommand implements Callable<Integer> {
 
   @Mixin private final AgentConnection agent = new AgentConnection();
 
+  @Option(
+      names = "--status",
+      paramLabel = "STATUS",
+      description = "list only the members that are 'alive', 'leaving', 'left' or 'failed'")
+  private String status = "";
+
+  @Option(
+      names = "--tag",
+      paramLabel = "KEY=VALUE",
+      description = "list only the members with this tag")
+  private List<String> tags = new ArrayList<>();
+
   @Override
   public Integer call() throws CommandFailure {
+    if (!status.isEmpty() && !List.of(STATUS).contains(status)) {
+      throw new IllegalArgumentException("--status must be alive, leaving, left or failed");
+    }
     String json = agent.client().get("/v1/paceline/members");
-    agent.print(json, MembersCommand::table);
+    agent.print(
+        Responses.filter(
+            json, member -> status(member).startsWith(status) && tags(member).containsAll(tags)),
+        MembersCommand::table);
     return ExitCode.OK.status();
   }
 
   static String table(String json) {
-    Table table = new Table("NAME", "ADDRESS", "STATUS", "TAGS");
+    Table table = new Table("NAME", "ADDRESS", "STATUS", "VERSION", "TAGS");
     for (JsonElement element : JsonParser.parseString(json).getAsJsonArray()) {
       JsonObject member = element.getAsJsonObject();
       table.row(
           member.get("Name").getAsString(),
           address(member),
           status(member),
-          tags(member.getAsJsonObject("Tags")));
+          Responses.text(member.getAsJsonObject("Tags"), CatalogProtocol.AGENT_TAG),
+          String.join(",", tags(member)));
     }
     return table.toString();
   }
@@ -51,11 +71,11 @@ final class MembersCommand implements Callable<Integer> {
     return member.has("Suspect") ? status + " (suspect)" : status;
   }
 
-  private static String tags(JsonObject tags) {
-    List<String> pairs = new ArrayList<>();
-    for (Map.Entry<String, JsonElement> tag : tags.entrySet()) {
-      pairs.add(tag.getKey() + "=" + tag.getValue().getAsString());
-    }
-    return String.join(",", pairs);
+  /** Paceline's own tags are of no interest to people. */
+  private static List<String> tags(JsonObject member) {
+    return member.getAsJsonObject("Tags").entrySet().stream()
+        .filter(tag -> !tag.getKey().equals("pl") && !tag.getKey().startsWith("pl_"))
+        .map(tag -> tag.getKey() + "=" + tag.getValue().getAsString())
+        .toList();
   }
 }

@@ -65,6 +65,7 @@ public final class PacelineCommand implements Runnable {
         List.of(
             new AgentCommand(),
             new ValidateCommand(),
+            new StatusCommand(),
             new ReloadCommand(),
             new KeygenCommand(),
             new TokengenCommand(),
@@ -110,10 +111,10 @@ public final class PacelineCommand implements Runnable {
         .setExecutionExceptionHandler(PacelineCommand::onFailure);
   }
 
-  /** Runs if no subcommand is given, which is a usage error. */
+  /** Prints the help if no subcommand is given. */
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "no command was given");
+    spec.commandLine().usage(spec.commandLine().getOut());
   }
 
   private static int onMisuse(ParameterException misuse, String[] words) {

@@ -1,7 +1,6 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.validation.DisplayText;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,18 +22,12 @@ final class ReloadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     String json = agent.client().put("/v1/agent/reload?report", "");
-    JsonObject report = JsonParser.parseString(json).getAsJsonObject();
-    agent.print(json, answer -> String.join("\n", texts(report, "Outcome")));
-    List<String> errors = texts(report, "Errors");
+    JsonObject report = Responses.object(json);
+    agent.print(json, answer -> String.join("\n", Responses.texts(report, "Outcome")));
+    List<String> errors = Responses.texts(report, "Errors");
     if (!errors.isEmpty()) {
-      throw new CommandFailure(ExitCode.REFUSED, String.join("; ", errors));
+      throw new CommandFailure(ExitCode.REFUSED, DisplayText.line(String.join("; ", errors)));
     }
     return ExitCode.OK.status();
-  }
-
-  private static List<String> texts(JsonObject report, String field) {
-    return report.getAsJsonArray(field).asList().stream()
-        .map(text -> DisplayText.line(text.getAsString()))
-        .toList();
   }
 }

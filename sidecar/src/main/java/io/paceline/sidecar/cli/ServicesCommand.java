@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +33,49 @@ final class ServicesCommand implements Callable<Integer> {
       description = "datacenter to list (default: that of the agent)")
   private String datacenter = "";
 
+  @Option(
+      names = "--status",
+      paramLabel = "STATUS",
+      description = "list only the instances that are 'passing', 'warning' or 'critical'")
+  private String status = "";
+
+  @Option(
+      names = "--node",
+      paramLabel = "NAME",
+      description = "list only the instances on this node")
+  private String node = "";
+
+  @Option(
+      names = "--tag",
+      paramLabel = "TAG",
+      description = "list only the instances with this tag")
+  private List<String> tags = new ArrayList<>();
+
+  private boolean isWanted(JsonObject instance) {
+    return (status.isEmpty() || Responses.text(instance, "Status").equals(status))
+        && (node.isEmpty() || Names.equal(Responses.text(instance, "Node"), node))
+        && Responses.texts(instance, "Tags").containsAll(tags);
+  }
+
   @Override
   public Integer call() throws CommandFailure {
+    if (!List.of("", "passing", "warning", "critical").contains(status)) {
+      throw new IllegalArgumentException("--status must be passing, warning or critical");
+    }
     String only =
         services.stream()
             .map(service -> "&service=" + AgentClient.encode(service))
             .collect(Collectors.joining());
     String json =
         agent.client().get("/v1/paceline/services?dc=" + AgentClient.encode(datacenter) + only);
-    agent.print(json, ServicesCommand::table);
+    agent.print(Responses.filter(json, this::isWanted), ServicesCommand::table);
+    if (services.size() == 1
+        && datacenter.isEmpty()
+        && !agent.json()
+        && Responses.objects(json).isEmpty()) {
+      System.err.println(
+          "no instance was found; 'paceline why " + services.get(0) + "' may know why");
+    }
     return ExitCode.OK.status();
   }
 
@@ -54,7 +89,7 @@ final class ServicesCommand implements Callable<Integer> {
           instance.get("Node").getAsString(),
           address(instance),
           instance.get("Status").getAsString() + (isStale(instance) ? " (stale)" : ""),
-          tags(instance),
+          String.join(",", Responses.texts(instance, "Tags")),
           attributes(instance.getAsJsonObject("Attributes")));
     }
     return table.toString();
@@ -67,12 +102,6 @@ final class ServicesCommand implements Callable<Integer> {
   static String address(JsonObject instance) {
     return HostAndPort.of(instance.get("Address").getAsString(), instance.get("Port").getAsInt())
         .toString();
-  }
-
-  private static String tags(JsonObject instance) {
-    List<String> tags = new ArrayList<>();
-    instance.getAsJsonArray("Tags").forEach(tag -> tags.add(tag.getAsString()));
-    return String.join(",", tags);
   }
 
   /** As in the TXT record: an attribute without a value has no equals sign. */

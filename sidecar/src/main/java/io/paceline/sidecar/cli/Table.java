@@ -63,7 +63,7 @@ final class Table {
 
   private static String coloured(String status) {
     @Nullable Style colour =
-        status.equals("failed") || status.equals("critical")
+        status.equals("failed") || status.equals("critical") || status.equals("lost")
             ? Style.fg_red
             : status.equals("warning") || status.endsWith("(suspect)") || status.contains("stale")
                 ? Style.fg_yellow

@@ -1,50 +1,81 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
+import static io.paceline.sidecar.cli.Responses.text;
+
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.sidecar.api.MemberDiagnosis;
 import io.paceline.validation.DisplayText;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "why",
-    description = "Show why a member was suspected or declared dead.",
+    description = {
+      "Explain why a member has failed, or why instances of a service are out.",
+      "The command prints the evidence, and ends with a conclusion."
+    },
     footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline why web-3"},
+    footer = {"paceline why web-3", "paceline why billing"},
     mixinStandardHelpOptions = true)
 final class WhyCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "NAME", description = "name of the member")
+  @Parameters(paramLabel = "NAME", description = "name of a member or a service")
   private String name = "";
+
+  @Option(names = "--service", description = "explain the service, even if a member has its name")
+  private boolean service;
 
   @Override
   public Integer call() throws CommandFailure {
-    String json = agent.client().get("/v1/paceline/why/" + AgentClient.encode(name));
-    agent.print(json, history -> table(name, history));
+    AgentClient client = agent.client();
+    String encoded = AgentClient.encode(name);
+    Optional<String> history =
+        service ? Optional.empty() : client.find("/v1/paceline/why/" + encoded);
+    if (history.isPresent()) {
+      agent.print(history.get(), json -> ofMember(name, json));
+      return ExitCode.OK.status();
+    }
+    JsonObject overview = Responses.object(client.get("/v1/paceline/overview"));
+    ServiceDiagnosis diagnosis =
+        ServiceDiagnosis.of(name, overview, () -> client.get("/v1/health/service/" + encoded));
+    agent.print(diagnosis.toJson(), json -> diagnosis.toText());
     return ExitCode.OK.status();
   }
 
-  static String table(String name, String json) {
-    JsonArray history = JsonParser.parseString(json).getAsJsonArray();
+  static String ofMember(String name, String json) {
+    List<SuspicionEvent> history = Responses.objects(json).stream().map(WhyCommand::event).toList();
+    String conclusion = DisplayText.line(MemberDiagnosis.conclusion(name, history));
     if (history.isEmpty()) {
-      return "no suspicion of " + DisplayText.line(name) + " is known";
+      return conclusion;
     }
     Table table = new Table("TIME", "WHAT", "INCARNATION", "BY", "DETAIL");
-    for (JsonElement element : history) {
-      JsonObject line = element.getAsJsonObject();
-      String by = line.get("By").getAsString();
+    for (SuspicionEvent event : history) {
       table.row(
-          line.get("Time").getAsString(),
-          line.get("What").getAsString().replace('_', ' '),
-          line.get("Incarnation").getAsString(),
-          by.isEmpty() ? "this agent" : by,
-          line.get("Detail").getAsString());
+          event.at().truncatedTo(ChronoUnit.SECONDS).toString(),
+          event.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+          Long.toString(event.incarnation()),
+          event.by().orElse("this agent"),
+          event.detail().orElse(""));
     }
-    return table.toString();
+    return table + "\n" + conclusion + ".";
+  }
+
+  private static SuspicionEvent event(JsonObject line) {
+    return SuspicionEvent.of(
+        Instant.parse(text(line, "Time")),
+        SuspicionEvent.Kind.valueOf(text(line, "What").toUpperCase(Locale.ROOT)),
+        line.get("Incarnation").getAsLong(),
+        text(line, "By"),
+        text(line, "Detail"));
   }
 }

@@ -204,6 +204,10 @@ public final class AgentOptions {
     return Optional.of(Duration.ofSeconds(grace.toSeconds()));
   }
 
+  public boolean hasGossipKey() {
+    return values.has(Settings.KEY_FILE) || values.has(Settings.KEY);
+  }
+
   public CheckTargets checkTargets() {
     return CheckTargets.of(values.list(AgentSettings.CHECK_ALLOW));
   }
@@ -260,7 +264,7 @@ public final class AgentOptions {
         get(AgentSettings.HTTP_ANONYMOUS)
             .map(rights -> !Rights.parse(rights).coversAllServices())
             .orElse(hasTokens);
-    if (restricts && !values.has(Settings.KEY_FILE) && !values.has(Settings.KEY)) {
+    if (restricts && !hasGossipKey()) {
       warnings.add(
           "the HTTP API restricts registrations, but gossip has no key: any process that reaches"
               + " the gossip port can join and register any service; give --key-file");

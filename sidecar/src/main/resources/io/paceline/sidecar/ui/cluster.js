@@ -3,7 +3,7 @@
 const HISTORY_MAX = 500;
 
 /** Worst first. Each has a shape of its own, see status.js. */
-export const ORDER = ['down', 'critical', 'failed', 'suspect', 'warning', 'leaving', 'draining', 'passing', 'alive', 'left'];
+export const ORDER = ['down', 'critical', 'lost', 'failed', 'suspect', 'warning', 'leaving', 'draining', 'passing', 'alive', 'left'];
 
 const CALM = ['passing', 'draining', 'alive', 'leaving', 'left'];
 export const isTrouble = ({ status }) => !CALM.includes(status);
@@ -70,17 +70,24 @@ export class Cluster {
   /**
    * Each service with its instances and their combined status.
    *
-   * @param down the agent's list of services without an instance, which may lag behind the stream
+   * @param overview the agent's lists of what the catalog lacks, which may lag behind the stream
    */
-  serviceList(down = []) {
+  serviceList({ Down = [], Lost = [] } = {}) {
+    const lost = new Map();
+    for (const one of Lost.filter((data) => !this.services.get(data.Service)?.has(id(data)))) {
+      lost.set(one.Service, [...(lost.get(one.Service) ?? []), lostInstance(one)]);
+    }
+    // While a member has crashed, the agent does not say yet that its services are down.
+    const down = new Map([
+      ...Lost.map(({ Service, Node, Time }) => [Service, { Service, Node, Since: Time }]),
+      ...Down.map((one) => [one.Service, one]),
+    ]);
     return [
-      ...[...this.services].map(([name, instances]) => service(name, [...instances.values()])),
-      ...down.filter(({ Service }) => !this.services.has(Service)).map(downService),
+      ...[...this.services].map(([name, shown]) => service(name, [...shown.values(), ...(lost.get(name) ?? [])])),
+      ...[...down.values()]
+        .filter(({ Service }) => !this.services.has(Service))
+        .map((one) => downService(one, lost.get(one.Service) ?? [])),
     ].sort(worstFirst);
-  }
-
-  instancesOn(node) {
-    return this.serviceList().flatMap((one) => one.instances.filter((instance) => instance.node === node));
   }
 }
 
@@ -88,7 +95,7 @@ const id = (data) => JSON.stringify([data.Node, data.ID]);
 
 function member(data) {
   const status = data.Suspect ? 'suspect' : (SERF_STATUS[data.Status] ?? 'failed');
-  return { name: data.Name, status, address: address(data.Addr, data.Port), tags: data.Tags };
+  return { name: data.Name, status, address: address(data.Addr, data.Port), tags: data.Tags, version: data.Tags.pl_agent };
 }
 
 export function instance(data) {
@@ -99,9 +106,26 @@ export function instance(data) {
     address: address(data.Address, data.Port),
     transport: data.Transport,
     tags: data.Tags,
+    meta: data.Meta ?? {},
+    attributes: data.Attributes ?? {},
     status: data.Status === 'passing' ? restraint(data) : data.Status,
   };
 }
+
+/** An instance of a failed member. The catalog no longer has its details. */
+const lostInstance = ({ Service, ID, Node: node, Time }) => ({
+  name: ID,
+  service: Service,
+  node,
+  address: '',
+  tags: [],
+  meta: {},
+  attributes: {},
+  status: 'lost',
+  since: new Date(Time),
+});
+
+const isOut = ({ status }) => status === 'critical' || status === 'lost';
 
 /** Why clients may avoid an instance although its checks pass. */
 const restraint = (data) => (data.Suspect ? 'suspect' : data.DrainingUntil ? 'draining' : 'passing');
@@ -112,19 +136,33 @@ const address = (host, port) => (host.includes(':') ? `[${host}]` : host) + (por
 function service(name, instances) {
   instances.sort(worstFirst);
   const others = instances.filter(({ status }) => status !== 'draining');
-  const staying = others.length > 0 ? others : instances; // if all instances drain, clients keep using them
-  const serving = staying.filter(({ status }) => status !== 'critical').length;
+  const staying = others.some(({ status }) => status !== 'lost') ? others : instances; // if all instances drain, clients keep using them
+  const serving = staying.filter((one) => !isOut(one)).length;
   const worst = staying[0]?.status ?? 'critical';
-  const status = serving === 0 ? 'critical' : worst === 'critical' ? 'warning' : worst;
+  const status = serving === 0 ? 'critical' : isOut({ status: worst }) ? 'warning' : worst;
   return { name, instances, serving, status, tags: [...new Set(instances.flatMap(({ tags }) => tags))].sort(byName) };
 }
 
-const downService = ({ Service, Node: lastNode, Since }) => ({
-  ...service(Service, []),
+const downService = ({ Service, Node: lastNode, Since }, lost) => ({
+  ...service(Service, lost),
   status: 'down',
   lastNode,
   since: new Date(Since),
 });
+
+/** The history of members and user events together with that of the services, newest first. */
+export const withServiceEvents = (history, events = []) =>
+  [
+    ...history,
+    ...events.map(({ Time, What, Service, ID, Node: node }, i) => ({
+      number: i - events.length, // below those of the stream
+      at: new Date(Time),
+      what: `service-${What}`,
+      name: Service,
+      detail: ID,
+      node,
+    })),
+  ].sort(newestFirst);
 
 function happened({ Time, What, Name, Detail, Number: number }) {
   return { number, at: new Date(Time), what: What, name: Name, detail: What === 'user-event' ? text(Detail) : '' };

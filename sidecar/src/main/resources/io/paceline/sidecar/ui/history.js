@@ -1,7 +1,7 @@
 // Renders the event history.
 
 import { el } from './dom.js';
-import { memberLink } from './links.js';
+import { memberLink, serviceLink } from './links.js';
 import { shape } from './status.js';
 import { ago } from './words.js';
 
@@ -10,9 +10,15 @@ const WORDS = {
   'member-update': ['alive', 'changed its tags or address'],
   'member-suspect': ['suspect', 'became suspect'],
   'member-cleared': ['alive', 'refuted the suspicion'],
+  'member-crashed': ['failed', 'crashed'],
   'member-failed': ['failed', 'failed'],
   'member-leave': ['left', 'left'],
   'member-reap': ['left', 'was removed from the member list'],
+  'service-registered': ['passing', 'was registered'],
+  'service-deregistered': ['left', 'was deregistered'],
+  'service-passing': ['passing', 'became passing'],
+  'service-warning': ['warning', 'got a warning'],
+  'service-critical': ['critical', 'became critical'],
 };
 
 /** Whether a screen reader announces the event. */
@@ -28,6 +34,10 @@ function line(one) {
     return entry(one, 'event', ['event ', el('b', {}, one.name), payload]);
   }
   const [status, words] = WORDS[one.what] ?? ['left', one.what];
+  if (one.node) {
+    const id = one.detail !== one.name && ` (${one.detail})`;
+    return entry(one, status, [serviceLink(one.name), id, ` ${words} on `, memberLink(one.node)]);
+  }
   return entry(one, status, [memberLink(one.name), ` ${words}`]);
 }
 

@@ -21,6 +21,7 @@ const [nav, main, search, connection, announcements, dialog] = [
 
 let cluster; // undefined until the first state is whole
 let lost = 'Connecting…';
+let answering = ''; // the agent and its datacenter
 let drawing = false;
 
 const answers = new Answers(draw);
@@ -39,13 +40,17 @@ function draw() {
 function drawNow() {
   const at = place(location.hash);
   const problem = lost || cluster?.doubt;
-  show(connection, el('span', { class: problem ? 'lost' : 'live' }, problem || 'Live'));
+  show(connection, el('span', { class: problem ? 'lost' : 'live' }, problem || 'Live'), answering);
   if (!cluster) {
     return;
   }
   const seen = new views.Seen(cluster, (path, age) => answers.read(path, age));
   if (!seen.overview) {
     return; // without the services that are down, the page would say that all is well
+  }
+  if (!answering && seen.self.NodeName) {
+    answering = ` · ${seen.self.NodeName} in ${seen.self.Datacenter}`;
+    draw();
   }
   const troubles = seen.troubles();
   const hasWan = isLinked(seen.wan) || troubles.datacenters.length > 0;

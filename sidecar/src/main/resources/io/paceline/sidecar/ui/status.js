@@ -16,6 +16,7 @@ const SHAPES = {
   critical: CROSS,
   failed: CROSS,
   down: CROSS,
+  lost: CROSS,
   leaving: RING,
   draining: RING,
   left: RING,

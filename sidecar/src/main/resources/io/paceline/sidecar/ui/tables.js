@@ -67,6 +67,8 @@ export const memberTable = (members, distance, all) =>
       STATUS,
       ADDRESS,
       { title: 'Round trip', cell: ({ name }) => roundTrip(distance(name)), class: 'number' },
+      { title: 'Version', cell: ({ version }) => version },
+      { title: 'Instances', cell: ({ instances }) => instances.length, class: 'number' },
       { title: 'Tags', cell: (member) => tags(memberTags(member)) },
     ],
     members,
@@ -75,10 +77,10 @@ export const memberTable = (members, distance, all) =>
 
 const roundTrip = (seconds) => (seconds === undefined ? '–' : milliseconds(seconds));
 
-/** `pl` is the catalog's protocol version, `pl_agent` marks an agent, `pl_pods` lists Kubernetes nodes, `pl_wan…` elects gateways: of no interest to people. */
+/** `pl` and the tags that begin with `pl_` are Paceline's own, and of no interest to people. */
 export const memberTags = ({ tags: all }) =>
   Object.entries(all)
-    .filter(([key]) => key !== 'pl' && key !== 'pl_agent' && key !== 'pl_pods' && !key.startsWith('pl_wan'))
+    .filter(([key]) => key !== 'pl' && !key.startsWith('pl_'))
     .map(([key, value]) => `${key}=${value}`);
 
 /** Where and when the last instance of a service that is down was seen. */
@@ -116,10 +118,27 @@ export const remoteTable = (instances) =>
 export const servedTable = (instances) =>
   table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);
 
-/** The instances of one service. @param checks those of an instance, to be shown */
-export const serverTable = (instances, checks) =>
+const pairs = (all) => Object.entries(all).map(([key, value]) => (value === null ? key : `${key}=${value}`));
+
+/**
+ * The instances of one service.
+ *
+ * @param checks those of an instance, to be shown
+ * @param weights those of an instance, as labels
+ */
+export const serverTable = (instances, checks, weights) =>
   table(
     'Instances of this service',
-    [INSTANCE, STATUS, MEMBER, ADDRESS, TAGS, { title: 'Checks', cell: checks, class: 'checks' }],
+    [
+      INSTANCE,
+      STATUS,
+      MEMBER,
+      ADDRESS,
+      {
+        title: 'Tags and meta',
+        cell: (one) => tags([...one.tags, ...pairs(one.meta), ...pairs(one.attributes), ...weights(one)]),
+      },
+      { title: 'Checks', cell: checks, class: 'checks' },
+    ],
     instances,
   );

@@ -1,6 +1,6 @@
 // The page's views. Each is a function of the cluster state and the agent's responses.
 
-import { isTrouble } from './cluster.js';
+import { isTrouble, withServiceEvents } from './cluster.js';
 import { failover, wanTrouble, wanTroubles } from './datacenters.js';
 import { dnsNames } from './dns.js';
 import { el, section } from './dom.js';
@@ -30,9 +30,14 @@ export class Seen {
   constructor(cluster, read) {
     this.cluster = cluster;
     this.read = read;
-    this.members = cluster.memberList();
     this.overview = this.#readFresh('/v1/paceline/overview');
-    this.services = cluster.serviceList(this.overview?.Down);
+    this.services = cluster.serviceList(this.overview);
+    this.members = cluster.memberList().map((one) => ({ ...one, instances: [] }));
+    const byName = new Map(this.members.map((one) => [one.name, one]));
+    for (const one of this.services.flatMap(({ instances }) => instances)) {
+      byName.get(one.node)?.instances.push(one);
+    }
+    this.history = withServiceEvents(cluster.history, this.overview?.Events);
     this.wan = { Datacenters: [], Links: [], Problems: [], ...this.#readFresh('/v1/paceline/datacenters') };
     this.self = read('/v1/agent/self', 0)?.Config ?? {};
   }
@@ -59,8 +64,14 @@ export class Seen {
     return (name) => (own && all.has(name) && name !== this.self.NodeName ? distance(own, all.get(name)) : undefined);
   }
 
+  /** Why a member has failed, if the agent has said so. */
+  cause(member) {
+    return this.overview.Failed?.find(({ Node: name }) => name === member)?.Cause;
+  }
+
   troubles() {
     return {
+      agent: this.overview.Problems ?? [],
       members: this.members.filter(isTrouble),
       services: this.services.filter(isTrouble),
       datacenters: wanTroubles(this.wan),
@@ -80,20 +91,25 @@ export function overview(seen) {
   ];
 }
 
-/** The overall health and the list of problems. */
+/** The overall health and the list of problems. A failed member stands for the services that it took with it. */
 function verdict(seen) {
-  const { members, services, datacenters } = seen.troubles();
+  const { agent, members, services, datacenters } = seen.troubles();
   const failed = members.filter(({ status }) => status === 'failed').length;
   const dead = services.filter(({ serving }) => serving === 0).length;
+  const troubled = new Set(members.map(({ name }) => name));
+  const hasOwnCause = ({ instances }) =>
+    instances.length === 0 || instances.some((one) => isTrouble(one) && !(one.status === 'lost' && troubled.has(one.node)));
+  const others = services.filter(hasOwnCause);
   const troubles = [
-    ...services.filter(({ serving }) => serving === 0).map(serviceTrouble),
+    ...members.map((member) => memberTrouble(member, seen)),
+    ...others.filter(({ serving }) => serving === 0).map(serviceTrouble),
     ...datacenters.map(wanTrouble),
-    ...members.map((member) => memberTrouble(member, seen.cluster.history)),
-    ...services.filter(({ serving }) => serving > 0).map(serviceTrouble),
+    ...agent.map((text) => el('li', { key: text }, shape('warning'), `${seen.self.NodeName ?? 'This agent'}: ${text}`)),
+    ...others.filter(({ serving }) => serving > 0).map(serviceTrouble),
   ];
   const worst = failed + dead > 0 ? 'critical' : troubles.length > 0 ? 'warning' : 'passing';
   const alive = seen.members.filter(({ status }) => status === 'alive' || status === 'suspect').length;
-  const instances = seen.services.reduce((sum, service) => sum + service.instances.length, 0);
+  const instances = seen.services.flatMap((one) => one.instances).filter(({ status }) => status !== 'lost').length;
   return el(
     'section',
     { class: `verdict ${worst}` },
@@ -132,10 +148,26 @@ function unhealthy({ serving, instances }) {
   return [` ${words} (`, where, weak.length > 3 && ', …', ')'];
 }
 
-function memberTrouble({ name, status }, history) {
-  const since = history.find((one) => one.name === name && one.what === `member-${status}`);
-  const words = status === 'failed' ? ' failed ' : ' is suspected to have failed ';
-  return el('li', { key: `member ${name}` }, shape(status), memberLink(name), words, since && ago(since.at));
+function memberTrouble({ name, status, instances }, seen) {
+  const since = seen.history.find((one) => one.name === name && one.what === `member-${status}`);
+  const lost = new Set(instances.filter((one) => one.status === 'lost').map((one) => one.service));
+  const down = seen.services.filter((one) => lost.has(one.name) && one.serving === 0);
+  const weakened = lost.size - down.length;
+  return el(
+    'li',
+    { key: `member ${name}` },
+    shape(status),
+    memberLink(name),
+    status === 'failed' ? ' failed' : ' is suspected to have failed',
+    down.length > 0 && [
+      `; ${count(down.length, 'service is', 'services are')} down with it (`,
+      down.slice(0, 3).flatMap((one, i) => [i > 0 && ', ', serviceLink(one.name)]),
+      down.length > 3 && ', …',
+      ')',
+    ],
+    weakened > 0 && `; ${count(weakened, 'service has', 'services have')} lost an instance`,
+    since && [' · ', ago(since.at)],
+  );
 }
 
 /** Every service at a glance, with the number of its instances. */
@@ -173,11 +205,11 @@ function serviceGrid(services) {
   ];
 }
 
-const latest = ({ cluster }) =>
-  cluster.history.length === 0
+const latest = ({ history: all }) =>
+  all.length === 0
     ? el('p', { class: 'quiet' }, 'Nothing has happened since this agent started.')
     : [
-        timeline(cluster.history.slice(0, LATEST_MAX)),
+        timeline(all.slice(0, LATEST_MAX)),
         el('p', { class: 'more' }, el('a', { href: '#/history' }, 'Full history')),
       ];
 
@@ -191,10 +223,10 @@ export const services = (seen, { options }) => [
   serviceTable(seen.services, !options.has('all') && '#/services?all'),
 ];
 
-export const history = ({ cluster }) => [
+export const history = (seen) => [
   el('h1', {}, 'History'),
-  el('p', { class: 'sums' }, 'Member events and user events since this agent started, newest first.'),
-  timeline(cluster.history),
+  el('p', { class: 'sums' }, 'Events of members, services and users since this agent started, newest first.'),
+  timeline(seen.history),
 ];
 
 const gone = (what, name) => [el('h1', {}, name), el('p', { class: 'quiet' }, `No ${what} has this name now.`)];
@@ -212,31 +244,41 @@ export function service(seen, { name }) {
     return [title, el('p', { class: 'sums' }, 'No instance is left: ', lastSeen(found)), remote, names];
   }
   const health = seen.readNow(`/v1/health/service/${encodeURIComponent(name)}`);
-  const checks = ({ node, name: id }) =>
-    (health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id)?.Checks ?? [])
+  const entry = ({ node, name: id }) => health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id);
+  const weights = (one) => {
+    const { Passing = 1, Warning = 1 } = entry(one)?.Service.Weights ?? {};
+    return Passing === 1 && Warning === 1 ? [] : [`weight ${Passing}, with a warning ${Warning}`];
+  };
+  const ownChecks = (one) =>
+    (entry(one)?.Checks ?? [])
       .filter(({ CheckID }) => CheckID !== 'serfHealth')
       .map(({ CheckID, Name, Status, Output }) =>
         el('div', {}, badge(Status, Name || CheckID), Output && el('small', {}, Output)),
       );
+  const checks = (one) => (one.status === 'lost' ? ['Lost with its member ', ago(one.since)] : ownChecks(one));
+  const past = seen.history.filter((one) => one.node && one.name === name);
   return [
     title,
     el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} can be used`),
     remote,
     names,
-    section('Instances', serverTable(found.instances, checks)),
+    section('Instances', serverTable(found.instances, checks, weights)),
+    past.length > 0 && section('History', timeline(past.slice(0, FOUND_MAX))),
   ];
 }
 
 export function member(seen, { name }) {
   const found = seen.members.find((one) => one.name === name);
   const said = seen.readNow(`/v1/paceline/why/${encodeURIComponent(name)}`);
-  const past = seen.cluster.history.filter((one) => one.name === name && one.what !== 'user-event');
+  const past = seen.history.filter((one) => (one.node ?? one.name) === name && one.what !== 'user-event');
   if (!found && past.length === 0) {
     return gone('member', name);
   }
-  const instances = seen.cluster.instancesOn(name);
+  const instances = seen.services.flatMap((one) => one.instances).filter(({ node }) => node === name);
+  const cause = seen.cause(name);
   return [
     el('h1', {}, name, found && badge(found.status)),
+    cause && el('p', { class: 'sums' }, `${name} failed: ${cause}.`),
     found && facts(found, seen.distances()(name)),
     instances.length > 0 && section('Instances', servedTable(instances)),
     said.length > 0 && section('Suspicions', evidence(said)),
@@ -250,6 +292,7 @@ const facts = (member, seconds) =>
     { class: 'facts' },
     [
       ['Address', el('code', {}, member.address)],
+      member.version && ['Version', member.version],
       seconds !== undefined && ['Round trip', milliseconds(seconds)],
       ['Tags', memberTags(member).map((tag) => el('span', { class: 'tag' }, tag))],
     ]
@@ -286,7 +329,7 @@ export function found(seen, query) {
     .filter((one) => matches(one.service, one.name, one.node, one.address, one.status, one.tags));
   const down = seen.services.filter((one) => one.status === 'down' && matches(one.name, one.lastNode, one.status));
   const members = seen.members.filter((one) => matches(one.name, one.address, one.status, memberTags(one)));
-  const past = seen.cluster.history.filter((one) => matches(one.name, one.what, one.detail));
+  const past = seen.history.filter((one) => matches(one.name, one.what, one.detail));
   return [
     el('h1', {}, count(down.length + instances.length + members.length, 'match', 'matches')),
     down.length > 0 && section('Services', serviceTable(down.slice(0, FOUND_MAX))),

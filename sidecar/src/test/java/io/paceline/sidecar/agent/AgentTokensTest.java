@@ -113,7 +113,7 @@ class AgentTokensTest {
       assertThat(status(agent, "GET /metrics", "read")).isEqualTo(403);
 
       String address = "127.0.0.1:" + agent.httpAddress().getPort();
-      assertThat(PacelineCommand.run(List.of("maint", "--http-addr", address))).isZero();
+      assertThat(PacelineCommand.run(List.of("maint", "--all", "--http-addr", address))).isZero();
     }
   }
 

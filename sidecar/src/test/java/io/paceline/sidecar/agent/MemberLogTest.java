@@ -10,6 +10,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.Members;
 import java.net.InetAddress;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,8 @@ class MemberLogTest {
   void a_node_that_lost_its_name_ends_the_agent() {
     AtomicBoolean ended = new AtomicBoolean();
     PeerAddress winner = new PeerAddress(InetAddress.getLoopbackAddress(), 7946);
-    new MemberLog(() -> ended.set(true)).onNameLost(winner.toSocketAddress());
+    new MemberLog(name -> new CompletableFuture<>(), () -> ended.set(true))
+        .onNameLost(winner.toSocketAddress());
     assertThat(ended).isTrue();
   }
 

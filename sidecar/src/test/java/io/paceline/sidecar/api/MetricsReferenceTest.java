@@ -34,6 +34,13 @@ class MetricsReferenceTest {
 
   private static final List<Section> SECTIONS =
       List.of(
+          new Section(
+              "Services",
+              "paceline_service",
+              "A service is reported by the agents that run an instance of it, and by three more"
+                  + " agents ([ADR 130](../adr/0130-few-agents-report-each-service.md)). So"
+                  + " scrape all agents. An agent knows of a lost instance only if it was running"
+                  + " when that member failed."),
           new Section("Gossip", "paceline_gossip", "Every member has these metrics."),
           new Section(
               "Catalog",

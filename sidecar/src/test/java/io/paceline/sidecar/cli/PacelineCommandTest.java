@@ -42,6 +42,7 @@ class PacelineCommandTest {
         "join",
         "maint",
         "reload",
+        "status",
         "drain",
         "members",
         "services",
@@ -153,7 +154,8 @@ class PacelineCommandTest {
             ExitCode.UNAVAILABLE,
             ExitCode.AGENT_UNREACHABLE, // of other commands
             ExitCode.REFUSED,
-            ExitCode.UNACKNOWLEDGED);
+            ExitCode.UNACKNOWLEDGED,
+            ExitCode.UNWELL);
     String others =
         EnumSet.complementOf(restarted).stream()
             .map(code -> Integer.toString(code.status()))
@@ -184,7 +186,6 @@ class PacelineCommandTest {
   void usage_error_is_one_line_with_a_hint_and_code_2() {
     for (String[] words :
         List.of(
-            new String[] {},
             new String[] {"zork"},
             new String[] {"members", "--zork"},
             new String[] {"register", "--port", "80"},

@@ -42,14 +42,15 @@ class TableTest {
   @Test
   void members_show_serfs_status_and_suspicion() {
     String json =
-        "[{\"Name\":\"a\",\"Addr\":\"::1\",\"Port\":7946,\"Tags\":{\"dc\":\"dc1\",\"x\":\"y\"},"
+        "[{\"Name\":\"a\",\"Addr\":\"::1\",\"Port\":7946,\"Tags\":{\"dc\":\"dc1\",\"x\":\"y\","
+            + "\"pl\":\"1\",\"pl_agent\":\"0.2.0\"},"
             + "\"Status\":1,\"Suspect\":true},"
             + "{\"Name\":\"b\",\"Addr\":\"10.0.0.2\",\"Port\":1,\"Tags\":{},\"Status\":3}]";
     assertThat(MembersCommand.table(json))
         .isEqualTo(
             """
-            NAME  ADDRESS     STATUS           TAGS
-            a     [::1]:7946  alive (suspect)  dc=dc1,x=y
+            NAME  ADDRESS     STATUS           VERSION  TAGS
+            a     [::1]:7946  alive (suspect)  0.2.0    dc=dc1,x=y
             b     10.0.0.2:1  left
             """);
   }
@@ -70,6 +71,6 @@ class TableTest {
 
   @Test
   void member_without_suspicions_has_a_sentence_and_no_table() {
-    assertThat(WhyCommand.table("web-1", "[]")).isEqualTo("no suspicion of web-1 is known");
+    assertThat(WhyCommand.ofMember("web-1", "[]")).isEqualTo("no suspicion of web-1 is known");
   }
 }

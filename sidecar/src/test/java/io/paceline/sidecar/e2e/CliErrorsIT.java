@@ -93,7 +93,7 @@ class CliErrorsIT {
     assertFailure(agent("--zork", "1"), 2, "--zork");
     assertFailure(agent("--bind", "127.0.0.1:x"), 2, "--bind: address \"127.0.0.1:x\" cannot");
     assertFailure(PacelineJar.run("zork"), 2, "zork");
-    assertFailure(PacelineJar.run(), 2, "--help");
+    assertThat(PacelineJar.run().out()).startsWith("Usage: paceline");
   }
 
   @Test

@@ -165,7 +165,7 @@ class ClusterIT {
   @Test
   void members_are_shown_as_text_and_json() {
     assertThat(a.cli("members").out())
-        .containsPattern("NAME +ADDRESS +STATUS +TAGS\n")
+        .containsPattern("NAME +ADDRESS +STATUS +VERSION +TAGS\n")
         .containsPattern("(?m)^c +" + c.gossip() + " +alive +.*role=db.*\n");
     JsonObject tagged = member(a, "c").orElseThrow();
     assertThat(tagged.getAsJsonObject("Tags").get("role").getAsString()).isEqualTo("db");

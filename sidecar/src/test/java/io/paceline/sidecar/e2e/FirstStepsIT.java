@@ -57,9 +57,9 @@ class FirstStepsIT {
     awaitWeb("critical");
     run("maint", "--service", "web", "--off");
     awaitWeb("passing");
-    run("maint");
+    run("maint", "--all");
     awaitWeb("critical");
-    run("maint", "--off");
+    run("maint", "--all", "--off");
     awaitWeb("passing");
     run("register", "--name", "web", "--port", "80", "--check", url + "/missing");
     awaitWeb("critical");

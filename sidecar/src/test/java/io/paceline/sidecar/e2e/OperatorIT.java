@@ -193,7 +193,8 @@ class OperatorIT {
     eventually(() -> a.cli("members").out().matches("(?s).*\nc +\\S+ +failed.*"));
     assertThat(succeed(a.cli("why", "c")))
         .containsPattern("TIME +WHAT +INCARNATION +BY +DETAIL\n")
-        .contains("suspected", "declared dead");
+        .contains("suspected", "declared dead", "\nc failed: ");
+    a.awaitLog("\\[WARN] MemberLog member-failed: c \\S+ \\(\\w+ ");
     assertThat(succeed(a.cli("force-leave", "c"))).isEqualTo("marked c as left\n");
     eventually(() -> b.cli("members").out().matches("(?s).*\nc +\\S+ +left.*"));
     succeed(a.cli("force-leave", "--prune", "c"));

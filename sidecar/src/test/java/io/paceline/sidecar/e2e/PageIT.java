@@ -64,14 +64,17 @@ class PageIT {
       browser.awaitText("main", text -> text.contains("web-2") && text.contains("2 of 2"));
       b.kill();
     }
-    browser.awaitText("main", text -> !text.contains("web-2") && text.contains("1 of 1"));
+    browser.awaitText("main", text -> text.contains("Lost with its") && text.contains("1 of 2"));
+    assertThat(browser.text("#connection")).endsWith("a in dc1");
     assertThat(browser.text("#announcements")).contains("b failed"); // is read out
     browser.go("#/");
-    browser.awaitText(".troubles", text -> text.startsWith("b failed"));
+    browser.awaitText(".troubles", text -> text.startsWith("b failed; 1 service has lost an"));
     browser.go("#/members/b");
-    browser.awaitText("main", text -> text.contains("declared dead"));
+    browser.awaitText(
+        "main", text -> text.contains("declared dead") && text.contains("b failed: "));
     browser.go("#/history");
     browser.awaitText("main", text -> text.contains("b joined") && text.contains("b failed"));
+    assertThat(browser.text("main")).contains("web (web-2) was registered on b");
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
     browser.awaitText("h1", "All is well"::equals);
@@ -124,6 +127,10 @@ class PageIT {
       c.kill();
     }
     browser.awaitText("main", text -> text.contains("last seen on c"));
+    browser.go("#/");
+    browser.awaitText(
+        ".troubles", text -> text.startsWith("c failed; 1 service is down with it (mail)"));
+    assertThat(browser.count(".troubles li")).isOne();
     assertThat(agent.cli("force-leave", "--prune", "c").exitCode()).isZero();
     open("#/");
     browser.awaitText("h1", "1 problem"::equals);
@@ -151,10 +158,14 @@ class PageIT {
   @Test
   void service_shows_check_output_and_dns_names_to_copy_at_every_width() throws IOException {
     CatalogCalls api = new CatalogCalls();
-    api.register(agent, "{\"Name\": \"db\", \"Tags\": [\"v2\"], \"Check\": {\"TTL\": \"1h\"}}");
+    api.register(
+        agent,
+        "{\"Name\": \"db\", \"Tags\": [\"v2\"], \"Meta\": {\"build\": \"7\"}, \"Check\": {\"TTL\":"
+            + " \"1h\"}}");
     open("#/services/db");
     HttpExchange.ask(agent.http(), "PUT /v1/agent/check/warn/service:db?note=replicating", "");
     browser.awaitText("td.checks", text -> text.contains("replicating"));
+    assertThat(browser.text("main table")).contains("build=7");
     String wide = "x".repeat(300);
     HttpExchange.ask(agent.http(), "PUT /v1/agent/check/pass/service:db?note=" + wide, "");
     browser.awaitText("td.checks", text -> text.contains(wide));

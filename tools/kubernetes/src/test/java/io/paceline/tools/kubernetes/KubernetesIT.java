@@ -409,7 +409,7 @@ class KubernetesIT {
     assertThat(lines).contains("[INFO]");
     softly
         .assertThat(lines.lines().filter(line -> line.matches(".*\\b(WARN|WARNING|ERROR)\\b.*")))
-        .isEmpty();
+        .allMatch(line -> line.contains("tokens cross the network unencrypted"));
   }
 
   private void awaitAllAlive(String workload, int members) {

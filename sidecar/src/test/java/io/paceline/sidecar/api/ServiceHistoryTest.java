@@ -2,31 +2,38 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.sidecar.api.DownServices.Down;
+import io.paceline.sidecar.api.ServiceHistory.Down;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class DownServicesTest {
+class ServiceHistoryTest {
+  private final Set<String> left = new HashSet<>();
   private Instant now = Instant.EPOCH;
   private final SnapshotBuilder catalog = new SnapshotBuilder();
-  private final DownServices down = new DownServices(catalog::snapshot, () -> now);
+  private final ServiceHistory history =
+      new ServiceHistory(catalog::snapshot, left::contains, () -> now);
 
   @Test
   void service_is_down_for_24_hours_after_the_member_of_its_last_instance() {
     register("web", "a");
     register("web", "b");
     removeWithNode("web", "a");
-    assertThat(down.list()).isEmpty();
+    assertThat(history.down()).isEmpty();
     removeWithNode("web", "b");
     now = now.plus(Duration.ofHours(24).minusSeconds(1));
-    assertThat(down.list()).containsExactly(new Down("web", "b", Instant.EPOCH));
+    assertThat(history.down()).containsExactly(new Down("web", "b", Instant.EPOCH));
     now = now.plusSeconds(1);
-    assertThat(down.list()).isEmpty();
+    assertThat(history.down()).isEmpty();
   }
 
   @Test
@@ -35,7 +42,7 @@ class DownServicesTest {
     register("db", "b");
     catalog.remove("web", "a", "web");
     removeWithNode("db", "b");
-    assertThat(down.list()).extracting(Down::service).containsExactly("db");
+    assertThat(history.down()).extracting(Down::service).containsExactly("db");
   }
 
   @Test
@@ -43,7 +50,7 @@ class DownServicesTest {
     register("web", "a");
     catalog.remove("web", "a", "web");
     catalog.putNode(node("a").toBuilder().crashed(true).build());
-    assertThat(down.list()).extracting(Down::service).containsExactly("web");
+    assertThat(history.down()).extracting(Down::service).containsExactly("web");
   }
 
   @Test
@@ -52,26 +59,60 @@ class DownServicesTest {
     removeWithNode("web", "a");
     register("WEB", "b");
     catalog.remove("WEB", "b", "WEB");
-    assertThat(down.list()).isEmpty();
+    assertThat(history.down()).isEmpty();
   }
 
   @Test
   void deregistered_service_of_an_external_node_is_not_down() {
     register(ServiceInstance.builder("db").port(0).externalNode(node("rds")).build());
     removeWithNode("db", "rds");
-    assertThat(down.list()).isEmpty();
+    assertThat(history.down()).isEmpty();
   }
 
   @Test
   void oldest_service_is_dropped_at_the_limit() {
-    for (int i = 0; i <= DownServices.SERVICES_MAX; i++) {
+    for (int i = 0; i <= ServiceHistory.SERVICES_MAX; i++) {
       register("s" + i, "a");
       removeWithNode("s" + i, "a");
     }
-    assertThat(down.list())
-        .hasSize(DownServices.SERVICES_MAX)
+    assertThat(history.down())
+        .hasSize(ServiceHistory.SERVICES_MAX)
         .extracting(Down::service)
         .startsWith("s1");
+  }
+
+  @Test
+  void instance_is_lost_until_its_member_is_back_or_has_left() {
+    for (String node : List.of("a", "b", "c")) {
+      register("web", node);
+      removeWithNode("web", node);
+    }
+    assertThat(history.lost())
+        .extracting(ServiceHistory.Change::node)
+        .containsExactly("a", "b", "c");
+    catalog.putNode(node("a"));
+    left.add("b");
+    assertThat(history.lost()).extracting(ServiceHistory.Change::node).containsExactly("c");
+  }
+
+  @Test
+  void changes_of_an_instance_are_events_and_an_unhealthy_one_knows_since_when() {
+    catalog.putNode(node("a"));
+    history.update();
+    register("web", "a");
+    now = now.plusSeconds(60);
+    ServiceInstance.Builder web = ServiceInstance.builder("web").port(0).node("a");
+    register(web.putCheck(CheckReport.builder("c", HealthStatus.CRITICAL).build()).build());
+    Instant since = now;
+    now = now.plusSeconds(60);
+    register(web.port(1).build());
+    assertThat(history.unhealthy()).extracting(ServiceHistory.Change::at).containsExactly(since);
+
+    catalog.remove("web", "a", "web");
+    assertThat(history.unhealthy()).isEmpty();
+    assertThat(history.events())
+        .extracting(ServiceHistory.Change::what)
+        .containsExactly("registered", "critical", "deregistered");
   }
 
   private static NodeEntry node(String name) {
@@ -85,12 +126,12 @@ class DownServicesTest {
   private void register(ServiceInstance instance) {
     catalog.putNode(node(instance.node().orElseThrow()));
     catalog.put(ServiceEntry.of(instance, node(instance.node().orElseThrow())));
-    down.update();
+    history.update();
   }
 
   private void removeWithNode(String service, String node) {
     catalog.remove(service, node, service);
     catalog.removeNode(node);
-    down.update();
+    history.update();
   }
 }

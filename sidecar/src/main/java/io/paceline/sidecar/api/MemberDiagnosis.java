@@ -1,0 +1,100 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent.Kind;
+import java.util.List;
+
+/**
+ * Draws the conclusion from a member's suspicion history, for the log, the page and {@code why}.
+ */
+public final class MemberDiagnosis {
+  private MemberDiagnosis() {}
+
+  /**
+   * Returns what has last happened to the member and the likely cause, as a sentence without its
+   * full stop.
+   *
+   * @param history oldest first
+   */
+  public static String conclusion(String member, List<SuspicionEvent> history) {
+    if (history.isEmpty()) {
+      return "no suspicion of " + member + " is known";
+    }
+    List<SuspicionEvent> episode = lastEpisode(history);
+    return member
+        + " "
+        + switch (outcome(episode)) {
+          case LEFT -> "left: it was stopped on purpose, or marked with force-leave";
+          case DECLARED_DEAD -> "failed: " + cause(history);
+          case CRASHED -> "has crashed: " + cause(history);
+          case BACK ->
+              has(episode, Kind.DECLARED_DEAD) && !has(episode, Kind.LEFT)
+                  ? "was declared dead, but is back: it was restarted or paused, or lost its"
+                      + " network for a while"
+                  : "is back after it had left";
+          case REFUTED ->
+              "was suspected, but is alive: it responded late, because of load or packet loss";
+          case SUSPECTED, CONFIRMED -> "is suspected, and is declared dead unless it responds soon";
+          case PROBE_FAILED -> "missed a probe, but is not suspected";
+        };
+  }
+
+  /** Returns the likely cause of the member's last failure, as a clause. */
+  public static String cause(List<SuspicionEvent> history) {
+    List<SuspicionEvent> episode = lastEpisode(history);
+    if (has(episode, Kind.CRASHED)) {
+      return "its process has ended";
+    }
+    List<String> witnesses =
+        episode.stream()
+            .filter(event -> event.kind() != Kind.BACK && event.kind() != Kind.REFUTED)
+            .flatMap(event -> event.by().stream())
+            .distinct()
+            .toList();
+    if (witnesses.size() > 1) {
+      return witnesses.size()
+          + " members could not reach it, so its agent or host has stopped, or its network is cut";
+    }
+    if (episode.stream().anyMatch(MemberDiagnosis::helpersWereSilent)) {
+      return "other members did not respond either, so this agent's own network is probably cut";
+    }
+    return witnesses.isEmpty()
+        ? "this agent has no record of the reason; ask another one"
+        : witnesses.get(0)
+            + " could not reach it, so its agent or host has stopped, or the network between the"
+            + " two is cut";
+  }
+
+  /** A helper of an indirect probe responds with a nack if it cannot reach the member either. */
+  private static boolean helpersWereSilent(SuspicionEvent event) {
+    return event.detail().orElse("").matches(".*nacks 0 of [1-9].*");
+  }
+
+  /** The events since the member was last known to be alive. The latest event may end them. */
+  private static List<SuspicionEvent> lastEpisode(List<SuspicionEvent> history) {
+    int start = Math.max(0, history.size() - 1);
+    while (start > 0 && !showsItAlive(history.get(start - 1))) {
+      start--;
+    }
+    return history.subList(start, history.size());
+  }
+
+  private static boolean showsItAlive(SuspicionEvent event) {
+    return event.kind() == Kind.BACK || event.kind() == Kind.REFUTED;
+  }
+
+  /** A probe that was under way may fail after the member was declared dead. */
+  private static Kind outcome(List<SuspicionEvent> episode) {
+    return episode.stream()
+        .map(SuspicionEvent::kind)
+        .filter(kind -> kind != Kind.PROBE_FAILED)
+        .reduce(
+            (earlier, later) ->
+                earlier == Kind.CRASHED && later == Kind.CONFIRMED ? earlier : later)
+        .orElse(Kind.PROBE_FAILED);
+  }
+
+  private static boolean has(List<SuspicionEvent> episode, Kind kind) {
+    return episode.stream().anyMatch(event -> event.kind() == kind);
+  }
+}

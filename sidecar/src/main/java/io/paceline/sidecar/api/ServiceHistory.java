@@ -1,0 +1,196 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * What has happened to the instances in the gossip catalog since this agent started. The catalog
+ * itself omits the instances of a failed member, so it cannot say what is missing. This class
+ * compares consecutive snapshots: an instance that vanishes together with its member is <em>lost
+ * </em>, and one that vanishes while its member stays was deregistered (ADR 39). Thread-safe.
+ */
+public final class ServiceHistory {
+  static final Duration RETENTION = Duration.ofHours(24);
+
+  // Beyond these limits the oldest entry is dropped, because peers choose the names.
+  static final int SERVICES_MAX = 1_024;
+  private static final int LOST_MAX = 4_096;
+  private static final int EVENTS_MAX = 256;
+
+  /** A service, the node of its last instance, and when this agent saw that instance vanish. */
+  record Down(String service, String node, Instant since) {}
+
+  /**
+   * What has happened to an instance: {@code registered}, {@code deregistered}, {@code lost}, or
+   * its new status.
+   */
+  record Change(String what, String service, String id, String node, Instant at) {}
+
+  private record Key(String node, String id) {}
+
+  private final Supplier<CatalogSnapshot> catalog;
+  private final Predicate<String> hasLeft;
+  private final InstantSource clock;
+
+  // Guarded by this.
+  private final Deque<Down> down = new ArrayDeque<>();
+  private final Deque<Change> lost = new ArrayDeque<>();
+  private final Deque<Change> events = new ArrayDeque<>();
+  private final Map<Key, Change> unhealthy = new LinkedHashMap<>(); // only instances in the catalog
+  private CatalogSnapshot previous;
+
+  /**
+   * Creates an empty history.
+   *
+   * @param hasLeft whether a member has left on purpose, or is no longer listed
+   */
+  ServiceHistory(
+      Supplier<CatalogSnapshot> catalog, Predicate<String> hasLeft, InstantSource clock) {
+    this.catalog = catalog;
+    this.hasLeft = hasLeft;
+    this.clock = clock;
+    this.previous = catalog.get();
+  }
+
+  /**
+   * Follows the catalog of a node for as long as that lives. Consul's catalog would not do: there a
+   * failed node stays, and a node that vanishes was deregistered.
+   */
+  public static ServiceHistory follow(GossipNode node, ServiceCatalog gossip) {
+    Predicate<String> hasLeft =
+        name ->
+            node.member(name)
+                .map(Member::status)
+                .map(status -> status == MemberStatus.LEFT || status == MemberStatus.LEAVING)
+                .orElse(true);
+    ServiceHistory history = new ServiceHistory(gossip::snapshot, hasLeft, InstantSource.system());
+    gossip.watchAll(changed -> history.update());
+    return history;
+  }
+
+  /** Returns the snapshot that the history has last seen. */
+  synchronized CatalogSnapshot snapshot() {
+    update();
+    return previous;
+  }
+
+  /** Returns the services whose last instance vanished with its member, even by a leave. */
+  synchronized List<Down> down() {
+    update();
+    return List.copyOf(down);
+  }
+
+  /** Returns the instances of members that have failed or crashed, and have not come back. */
+  synchronized List<Change> lost() {
+    update();
+    lost.removeIf(one -> hasLeft.test(one.node()));
+    return List.copyOf(lost);
+  }
+
+  /** Returns when each instance that is not passing got its status. */
+  synchronized List<Change> unhealthy() {
+    update();
+    return List.copyOf(unhealthy.values());
+  }
+
+  /**
+   * Returns the latest changes, oldest first. Losses are left out: the member's failure says it.
+   */
+  synchronized List<Change> events() {
+    update();
+    return List.copyOf(events);
+  }
+
+  /** To be called when the catalog has changed. */
+  synchronized void update() {
+    CatalogSnapshot current = catalog.get();
+    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    Instant expired = now.minus(RETENTION);
+    down.removeIf(
+        one -> !one.since().isAfter(expired) || !current.service(one.service()).isEmpty());
+    if (!Difference.ofNodes(previous.nodes(), current.nodes()).isEmpty()) {
+      lost.removeIf(one -> isPresent(one.node(), current) || hasLeft.test(one.node()));
+    }
+    for (Difference<ServiceView> service :
+        Difference.ofServices(previous.services(), current.services())) {
+      Difference.ofService(service.before(), service.after())
+          .forEach(instance -> record(instance, current, now));
+      if (service.after() == null) {
+        ServiceView view = service.latest();
+        view.entries().stream()
+            .filter(entry -> lostItsMember(entry, current))
+            .findFirst()
+            .ifPresent(
+                entry ->
+                    add(down, SERVICES_MAX, new Down(view.service(), entry.node().name(), now)));
+      }
+    }
+    previous = current;
+  }
+
+  private void record(Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
+    ServiceEntry before = instance.before();
+    ServiceEntry after = instance.after();
+    ServiceEntry entry = instance.latest();
+    Key key = new Key(entry.node().name(), entry.instance().id());
+    Function<String, Change> change =
+        what -> new Change(what, entry.instance().service(), key.id(), key.node(), now);
+    if (after == null) {
+      unhealthy.remove(key);
+      if (lostItsMember(entry, current)) {
+        add(lost, LOST_MAX, change.apply("lost"));
+      } else {
+        add(events, EVENTS_MAX, change.apply("deregistered"));
+      }
+      return;
+    }
+    HealthStatus health = after.instance().health();
+    if (before != null && before.instance().health() == health) {
+      return;
+    }
+    if (health == HealthStatus.PASSING) {
+      unhealthy.remove(key);
+    } else {
+      unhealthy.put(key, change.apply(health.text()));
+    }
+    // What arrives with the first catalog, or with its member, was registered earlier.
+    if (!previous.freshness().isUnknown() && isPresent(key.node(), previous)) {
+      add(events, EVENTS_MAX, change.apply(before == null ? "registered" : health.text()));
+    }
+  }
+
+  /** An external node also vanishes when its last instance is deregistered. */
+  private static boolean lostItsMember(ServiceEntry entry, CatalogSnapshot current) {
+    return entry.instance().externalNode().isEmpty() && !isPresent(entry.node().name(), current);
+  }
+
+  private static boolean isPresent(String node, CatalogSnapshot snapshot) {
+    return snapshot.node(node).filter(entry -> !entry.crashed()).isPresent();
+  }
+
+  private static <T> void add(Deque<T> to, int max, T entry) {
+    if (to.size() == max) {
+      to.removeFirst();
+    }
+    to.addLast(entry);
+  }
+}

@@ -1,0 +1,132 @@
+package io.paceline.sidecar.api;
+
+import static io.paceline.gossip.metrics.MetricFamily.gauge;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
+import io.paceline.concurrent.Futures;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.MetricFamily;
+import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.hash.RendezvousRank;
+import io.paceline.validation.Names;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The health of the cluster's services as metrics (ADR 130).
+ *
+ * <p>If each agent reported every service, the number of series would be the product of agents and
+ * services. If each reported only its own instances, a service would vanish from the metrics with
+ * its last host, and an embedded member's would never appear. So a service is reported by the
+ * agents that run it, and by {@value #REPORTERS} more that rendezvous hashing chooses among the
+ * alive ones. Each of them counts the instances of the whole cluster.
+ */
+public final class ServiceMetrics {
+  private static final int REPORTERS = 3;
+
+  private enum Status {
+    PASSING,
+    WARNING,
+    CRITICAL,
+    MAINTENANCE,
+    LOST
+  }
+
+  private static final MetricFamily INSTANCES =
+      gauge(
+              "paceline.service.instances",
+              "Instances of a service in the whole cluster. An instance is lost while its member"
+                  + " has failed. Several agents report the same service, so aggregate with max,"
+                  + " not with sum.")
+          .tag("service")
+          .tag("status", Status.values());
+
+  private ServiceMetrics() {}
+
+  /**
+   * Returns the metrics of the services that this agent reports.
+   *
+   * @param catalog the one that clients read, which may have more instances from Consul
+   */
+  public static List<Metric> of(GossipNode node, ServiceHistory history, ServiceCatalog catalog) {
+    List<String> agents =
+        node.members().stream()
+            .filter(member -> member.status() == MemberStatus.ALIVE)
+            .filter(member -> member.tags().containsKey(CatalogProtocol.AGENT_TAG))
+            .map(Member::name)
+            .toList();
+    return of(node.name(), agents, history, CatalogFront.of(catalog));
+  }
+
+  static List<Metric> of(
+      String self, List<String> agents, ServiceHistory history, CatalogFront catalog) {
+    Map<String, Long> lost =
+        history.lost().stream()
+            .collect(
+                Collectors.groupingBy(
+                    one -> Names.lowerCase(one.service()), Collectors.counting()));
+    CatalogSnapshot gossip = history.snapshot();
+    Set<String> services = new TreeSet<>(lost.keySet());
+    gossip.services().forEach(view -> services.add(Names.lowerCase(view.service())));
+
+    List<Metric> metrics = new ArrayList<>();
+    for (String service : services) {
+      List<ServiceEntry> entries = gossip.service(service).entries();
+      if (entries.stream().anyMatch(entry -> entry.node().name().equals(self))
+          || RendezvousRank.isAmongFirst(REPORTERS, self, service, agents)) {
+        List<Status> statuses = statuses(orElsewhere(service, entries, catalog));
+        for (Status status : Status.values()) {
+          long count =
+              status == Status.LOST
+                  ? lost.getOrDefault(service, 0L)
+                  : Collections.frequency(statuses, status);
+          metrics.add(INSTANCES.of(count, service, MetricFamily.word(status)));
+        }
+      }
+    }
+    return metrics;
+  }
+
+  /**
+   * A service without a healthy instance in gossip may have one that only Consul knows. Loading it
+   * makes it known by the next scrape.
+   */
+  private static List<ServiceEntry> orElsewhere(
+      String service, List<ServiceEntry> inGossip, CatalogFront catalog) {
+    if (inGossip.stream().anyMatch(ServiceMetrics::isHealthy)) {
+      return inGossip;
+    }
+    Futures.logFailure(catalog.load(service, Scope.LOCAL));
+    List<ServiceEntry> all = catalog.snapshot().service(service).entries();
+    return all.stream().anyMatch(ServiceMetrics::isHealthy) ? all : inGossip;
+  }
+
+  private static boolean isHealthy(ServiceEntry entry) {
+    return entry.instance().health() != HealthStatus.CRITICAL;
+  }
+
+  private static List<Status> statuses(List<ServiceEntry> entries) {
+    return entries.stream()
+        .map(ServiceEntry::instance)
+        .map(
+            instance ->
+                instance.checks().stream().anyMatch(CheckReport::isMaintenance)
+                    ? Status.MAINTENANCE
+                    : Status.valueOf(instance.health().name()))
+        .toList();
+  }
+}

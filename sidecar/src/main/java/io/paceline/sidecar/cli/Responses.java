@@ -1,0 +1,57 @@
+package io.paceline.sidecar.cli;
+
+import com.google.gson.FieldNamingPolicy;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Reads the parts of an agent's JSON responses, and writes JSON in their style. */
+final class Responses {
+  private Responses() {}
+
+  static JsonObject object(String json) {
+    return JsonParser.parseString(json).getAsJsonObject();
+  }
+
+  /** Returns the elements of an array of objects. */
+  static List<JsonObject> objects(String json) {
+    return objects(JsonParser.parseString(json));
+  }
+
+  /** Returns the elements of an array of objects, or the values of a map of objects. */
+  static List<JsonObject> objects(JsonElement all) {
+    Collection<JsonElement> elements =
+        all.isJsonObject() ? all.getAsJsonObject().asMap().values() : all.getAsJsonArray().asList();
+    return elements.stream().map(JsonElement::getAsJsonObject).toList();
+  }
+
+  /** Returns a field as text, which is empty if the field is missing. */
+  static String text(JsonObject object, String field) {
+    return object.has(field) ? object.get(field).getAsString() : "";
+  }
+
+  /** Returns a field that is an array of texts. */
+  static List<String> texts(JsonObject object, String field) {
+    return object.getAsJsonArray(field).asList().stream().map(JsonElement::getAsString).toList();
+  }
+
+  /** Returns an array without the objects that fail a test. */
+  static String filter(String json, Predicate<JsonObject> test) {
+    JsonArray all = JsonParser.parseString(json).getAsJsonArray();
+    return all.asList().removeIf(one -> !test.test(one.getAsJsonObject())) ? all.toString() : json;
+  }
+
+  /** Writes a record as JSON, with field names in the style of the agent's responses. */
+  static String write(Record value) {
+    return new GsonBuilder()
+        .setFieldNamingPolicy(FieldNamingPolicy.UPPER_CAMEL_CASE)
+        .disableHtmlEscaping()
+        .create()
+        .toJson(value);
+  }
+}

@@ -1,0 +1,153 @@
+package io.paceline.sidecar.cli;
+
+import static io.paceline.sidecar.cli.Responses.text;
+
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.validation.DisplayText;
+import io.paceline.validation.Names;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Which instances of a service are out, since when, and why. */
+record ServiceDiagnosis(List<Instance> instances, String conclusion) {
+  /** Fetches the instances that the catalog shows, in the format of Consul's health endpoint. */
+  interface Health {
+    String get() throws CommandFailure;
+  }
+
+  /**
+   * One instance.
+   *
+   * @param status {@code passing}, {@code warning}, {@code critical} or {@code lost}
+   * @param since when the agent saw it get that status; empty if it is passing or that is unknown
+   */
+  record Instance(
+      @SerializedName("ID") String id, String node, String status, String since, String reason) {
+    boolean isOut() {
+      return status.equals("critical") || status.equals("lost");
+    }
+  }
+
+  /**
+   * Explains a service.
+   *
+   * @throws CommandFailure if the agent knows nothing about it
+   */
+  static ServiceDiagnosis of(String service, JsonObject overview, Health health)
+      throws CommandFailure {
+    List<JsonObject> lost = entriesOf(service, overview, "Lost");
+    List<Instance> instances = new ArrayList<>();
+    try {
+      for (JsonObject entry : Responses.objects(health.get())) {
+        instances.add(shown(entry, entriesOf(service, overview, "Unhealthy")));
+      }
+    } catch (CommandFailure e) {
+      if (lost.isEmpty()) { // otherwise the loss is why the catalog is not current
+        throw e;
+      }
+    }
+    for (JsonObject one : lost) {
+      if (instances.stream().noneMatch(shown -> isAbout(one, shown.id(), shown.node()))) {
+        instances.add(lostInstance(one, overview));
+      }
+    }
+    if (!instances.isEmpty()) {
+      return new ServiceDiagnosis(instances, conclusion(service, instances));
+    }
+    List<JsonObject> gone = entriesOf(service, overview, "Down");
+    if (!gone.isEmpty()) {
+      JsonObject down = gone.get(0);
+      return new ServiceDiagnosis(
+          instances,
+          "%s has no instance: the last one went away with %s at %s"
+              .formatted(service, text(down, "Node"), seconds(text(down, "Since"))));
+    }
+    throw new CommandFailure(
+        ExitCode.REFUSED,
+        "no member is named \"%s\", and no service of this name is registered".formatted(service));
+  }
+
+  private static List<JsonObject> entriesOf(String service, JsonObject overview, String list) {
+    return Responses.objects(overview.get(list)).stream()
+        .filter(one -> Names.equal(text(one, "Service"), service))
+        .toList();
+  }
+
+  private static boolean isAbout(JsonObject change, String id, String node) {
+    return text(change, "ID").equals(id) && text(change, "Node").equals(node);
+  }
+
+  private static Instance shown(JsonObject entry, List<JsonObject> unhealthy) {
+    String id = text(entry.getAsJsonObject("Service"), "ID");
+    String node = text(entry.getAsJsonObject("Node"), "Node");
+    String since =
+        unhealthy.stream()
+            .filter(one -> isAbout(one, id, node))
+            .map(one -> seconds(text(one, "Time")))
+            .findFirst()
+            .orElse("");
+    for (String status : List.of("critical", "warning")) {
+      for (JsonObject check : Responses.objects(entry.get("Checks"))) {
+        if (text(check, "Status").equals(status)) {
+          return new Instance(id, node, status, since, reason(check));
+        }
+      }
+    }
+    return new Instance(id, node, "passing", "", "");
+  }
+
+  /** The reason of a maintenance is in its notes. */
+  private static String reason(JsonObject check) {
+    String output = text(check, text(check, "Output").isEmpty() ? "Notes" : "Output").strip();
+    return text(check, "Name") + ": " + (output.isEmpty() ? "no output" : output);
+  }
+
+  private static Instance lostInstance(JsonObject lost, JsonObject overview) {
+    String node = text(lost, "Node");
+    String cause =
+        Responses.objects(overview.get("Failed")).stream()
+            .filter(failure -> text(failure, "Node").equals(node))
+            .map(failure -> ": " + text(failure, "Cause"))
+            .findFirst()
+            .orElse("");
+    return new Instance(
+        text(lost, "ID"), node, "lost", seconds(text(lost, "Time")), node + " failed" + cause);
+  }
+
+  private static String conclusion(String service, List<Instance> instances) {
+    List<Instance> out = instances.stream().filter(Instance::isOut).toList();
+    if (out.isEmpty()) {
+      return service + " is well: no instance is out";
+    }
+    int healthy = instances.size() - out.size();
+    Instance first = out.get(0);
+    return "%s has %s; %s on %s is out%s (%s)"
+        .formatted(
+            service,
+            healthy == 0
+                ? "no healthy instance"
+                : "%d of %d instances healthy".formatted(healthy, instances.size()),
+            first.id(),
+            first.node(),
+            out.size() == 1 ? "" : ", like " + (out.size() - 1) + " more",
+            first.reason());
+  }
+
+  private static String seconds(String time) {
+    return Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  String toJson() {
+    return Responses.write(this);
+  }
+
+  String toText() {
+    Table table = new Table("ID", "NODE", "STATUS", "SINCE", "REASON");
+    instances.forEach(
+        one -> table.row(one.id(), one.node(), one.status(), one.since(), one.reason()));
+    return (instances.isEmpty() ? "" : table + "\n") + DisplayText.line(conclusion) + ".";
+  }
+}

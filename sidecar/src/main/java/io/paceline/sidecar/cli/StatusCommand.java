@@ -1,0 +1,106 @@
+package io.paceline.sidecar.cli;
+
+import static io.paceline.sidecar.cli.Responses.text;
+
+import com.google.gson.JsonObject;
+import io.paceline.validation.DisplayText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "status",
+    description = {
+      "Say whether the agent is well.",
+      "An agent is well if its catalog is current, its files and certificates are valid, and"
+          + " Consul, if it is used, has its services. Otherwise the command lists the problems"
+          + " and exits with code 11. Failed members and unhealthy instances are shown, but are"
+          + " not problems of the agent."
+    },
+    mixinStandardHelpOptions = true)
+final class StatusCommand implements Callable<Integer> {
+  private static final int NAMES_MAX = 5;
+
+  @Mixin private final AgentConnection agent = new AgentConnection();
+
+  @Override
+  public Integer call() throws CommandFailure {
+    AgentClient client = agent.client();
+    client.get("/healthz"); // the other requests would wait for a thread that is stuck
+    JsonObject self = Responses.object(client.get("/v1/agent/self"));
+    JsonObject overview = Responses.object(client.get("/v1/paceline/overview"));
+    List<JsonObject> members = Responses.objects(client.get("/v1/paceline/members"));
+    int instances = Responses.objects(client.get("/v1/agent/services")).size();
+
+    JsonObject config = self.getAsJsonObject("Config");
+    String node = text(config, "NodeName");
+    JsonObject catalog = overview.getAsJsonObject("Catalog");
+    List<String> problems = new ArrayList<>(Responses.texts(overview, "Problems"));
+    if (!text(catalog, "State").equals("current")) {
+      problems.add(0, "the catalog is " + text(catalog, "State") + ": " + text(catalog, "Reason"));
+    }
+    List<String> unhealthy =
+        Responses.objects(overview.get("Unhealthy")).stream()
+            .filter(one -> text(one, "Node").equals(node))
+            .map(one -> text(one, "ID"))
+            .toList();
+    Status status =
+        new Status(
+            node,
+            text(config, "Datacenter"),
+            text(config, "PacelineVersion"),
+            overview.get("Encrypted").getAsBoolean(),
+            text(catalog, "State"),
+            named(members, "alive").size(),
+            named(members, "failed"),
+            instances,
+            unhealthy,
+            problems);
+    agent.print(Responses.write(status), answer -> status.asText());
+    return (problems.isEmpty() ? ExitCode.OK : ExitCode.UNWELL).status();
+  }
+
+  private static List<String> named(List<JsonObject> members, String status) {
+    return members.stream()
+        .filter(member -> MembersCommand.status(member).startsWith(status))
+        .map(member -> text(member, "Name"))
+        .toList();
+  }
+
+  private record Status(
+      String node,
+      String datacenter,
+      String version,
+      boolean encrypted,
+      String catalog,
+      int aliveMembers,
+      List<String> failedMembers,
+      int instances,
+      List<String> unhealthyInstances,
+      List<String> problems) {
+
+    String asText() {
+      List<String> lines = new ArrayList<>();
+      lines.add("Agent:      %s in %s, version %s".formatted(node, datacenter, version));
+      lines.add("Gossip:     " + (encrypted ? "encrypted" : "not encrypted"));
+      lines.add("Members:    " + aliveMembers + " alive" + andAlso(failedMembers, "failed"));
+      lines.add("Catalog:    " + catalog);
+      lines.add("Instances:  " + instances + " here" + andAlso(unhealthyInstances, "not passing"));
+      lines.add("");
+      lines.add(node + (problems.isEmpty() ? " is well." : " is not well:"));
+      problems.forEach(problem -> lines.add("- " + problem));
+      return lines.stream().map(DisplayText::line).collect(Collectors.joining("\n"));
+    }
+
+    private static String andAlso(List<String> names, String state) {
+      String first = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
+      return names.isEmpty()
+          ? ""
+          : ", %d %s (%s%s)"
+              .formatted(names.size(), state, first, names.size() > NAMES_MAX ? ", ..." : "");
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.paceline.sidecar.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.gossip.cluster.SuspicionEvent;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberDiagnosisTest {
+  /** An event is its kind, the member that reported it, and its detail. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SUSPECTED/a/, CONFIRMED/b/, DECLARED_DEAD/a/, PROBE_FAILED//nacks 0 of 1 | c failed: 2 members could not reach it
+          PROBE_FAILED//nacks 0 of 0, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: a could not reach it
+          PROBE_FAILED//nacks 0 of 3, SUSPECTED/a/, DECLARED_DEAD/a/    | c failed: other members did not respond either
+          SUSPECTED/a/, CRASHED/b/, CONFIRMED/b/                        | c has crashed: its process has ended
+          CRASHED/b/, DECLARED_DEAD/a/                                  | c failed: its process has ended
+          CRASHED/b/, BACK/c/, SUSPECTED/a/, DECLARED_DEAD/a/           | c failed: a could not reach it
+          SUSPECTED/a/, DECLARED_DEAD/a/, BACK/c/                       | c was declared dead, but is back
+          SUSPECTED/a/, REFUTED/c/                                      | c was suspected, but is alive
+          SUSPECTED/a/, REFUTED/c/, SUSPECTED/b/                        | c is suspected
+          DECLARED_DEAD/a/, LEFT/c/                                     | c left
+          LEFT/c/, BACK/c/                                              | c is back after it had left
+          """)
+  void the_last_episode_of_a_history_decides_the_conclusion(String events, String conclusion) {
+    List<SuspicionEvent> history =
+        Stream.of(events.split(", ", -1))
+            .map(event -> event.split("/", -1))
+            .map(
+                part ->
+                    SuspicionEvent.of(
+                        Instant.EPOCH, SuspicionEvent.Kind.valueOf(part[0]), 1, part[1], part[2]))
+            .toList();
+    assertThat(MemberDiagnosis.conclusion("c", history)).startsWith(conclusion);
+  }
+}

@@ -1,0 +1,94 @@
+package io.paceline.sidecar.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.sidecar.agent.Agent;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that say what is wrong, against real agents. */
+@Timeout(120)
+class DiagnosisCommandsTest {
+  private record Result(int status, String out) {}
+
+  @TempDir private Path directory;
+
+  @Test
+  void why_names_each_instance_that_is_out_and_status_stays_well() throws Exception {
+    try (Agent a = Agents.start("a", "")) {
+      String seed = "--join 127.0.0.1:" + a.gossipAddress().getPort();
+      Agents.put(a, "service/register", "{'Name':'billing','ID':'b-1','Check':{'TTL':'1h'}}");
+      Agents.put(a, "check/fail/service:b-1?note=disk+full", "");
+      try (Agent b = Agents.start("b", seed);
+          Agent c = Agents.start("c", seed)) {
+        try (Agent d = Agents.start("d", seed)) {
+          Agents.put(d, "service/register", "{'Name':'billing','ID':'b-2','Tags':['v2']}");
+          await().until(() -> run(a, "why billing").out().contains("1 of 2 instances healthy"));
+          assertThat(run(a, "services --status passing --tag v2 --node d").out())
+              .contains("b-2")
+              .doesNotContain("b-1");
+          assertThat(run(a, "force-leave " + c.name()).out()).contains("c is alive");
+        } // without leaving
+        await().until(() -> run(a, "members --status failed").out().contains("\nd "));
+        await().until(() -> run(a, "why billing").out().contains("d failed: "));
+
+        assertThat(run(a, "why billing").out())
+            .containsPattern("b-1 +a +critical +20\\S+Z +.*disk full\n")
+            .containsPattern("b-2 +d +lost +20\\S+Z +d failed: ")
+            .contains("billing has no healthy instance; b-1 on a is out, like 1 more");
+        assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
+        assertThat(run(a, "why " + b.name() + "-unknown").status()).isEqualTo(6);
+        await().until(() -> run(a, "status").status() == 0);
+        assertThat(run(a, "status").out())
+            .contains("1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is well.");
+      }
+    }
+  }
+
+  @Test
+  void status_and_reload_fail_with_the_problems_of_the_agent() throws Exception {
+    Files.writeString(directory.resolve("web.yaml"), "service: {name: web, prot: 80}");
+    try (Agent agent = Agents.start("a", "--join 127.0.0.1:1 --service-dir " + directory)) {
+      assertThat(run(agent, "reload")).isEqualTo(new Result(6, "read the service files\n"));
+      Result status = run(agent, "status");
+      assertThat(status.status()).isEqualTo(11);
+      assertThat(status.out()).contains("a is not well:", "web.yaml:1:");
+    }
+  }
+
+  @Test
+  void maint_changes_nothing_unless_it_is_told_what() throws Exception {
+    try (Agent agent = Agents.start("a", "")) {
+      Agents.put(agent, "service/register", "{'Name':'web'}");
+      assertThat(run(agent, "maint").status()).isZero();
+      assertThat(run(agent, "maint --service=").status()).isEqualTo(2);
+      assertThat(run(agent, "maint --reason upgrade").status()).isEqualTo(2);
+      assertThat(run(agent, "maint").out()).isEqualTo("nothing is in maintenance\n");
+
+      run(agent, "maint --service web --reason upgrade");
+      assertThat(run(agent, "maint").out()).containsPattern("web +upgrade\n");
+      assertThat(run(agent, "why web").out()).contains("no healthy instance", "upgrade");
+    }
+  }
+
+  private static Result run(Agent agent, String line) {
+    String address = " --http-addr 127.0.0.1:" + agent.httpAddress().getPort();
+    PrintStream before = System.out;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try {
+      int status = PacelineCommand.run(List.of((line + address).split(" ", -1)));
+      return new Result(status, out.toString(UTF_8).replace(System.lineSeparator(), "\n"));
+    } finally {
+      System.setOut(before);
+    }
+  }
+}
