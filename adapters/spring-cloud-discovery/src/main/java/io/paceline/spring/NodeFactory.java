@@ -87,7 +87,7 @@ final class NodeFactory {
       case WAN -> Settings.WAN_BIND;
       case DNS -> Settings.DNS;
       case DNS_OVER_TLS -> Settings.DNS_TLS;
-      case GOSSIP, HTTP -> Settings.BIND; // a node has no HTTP port
+      case GOSSIP, HTTP, METRICS -> Settings.BIND; // a node has no HTTP port
     };
   }
 }
