@@ -39,6 +39,11 @@
       <artifactId>paceline</artifactId>
     </dependency>
     <dependency>
+      <!-- Spring's default transport is the JDK's client. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>jdk-http-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
       <version>${spring-boot.version}</version>
@@ -119,6 +124,11 @@
           <artifactId>spring-boot-starter-logging</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.netty</groupId>
+      <artifactId>reactor-netty-http</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.github.openfeign</groupId>

@@ -53,9 +53,7 @@ public final class HttpFailoverExample {
 
   private static Callable<String> jdkCall(ServiceCatalog catalog) {
     // region jdk
-    HttpClient http =
-        DiscoveryHttpClient.wrap(
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build(), catalog);
+    HttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), catalog);
 
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
@@ -67,10 +65,7 @@ public final class HttpFailoverExample {
 
   private static Callable<String> okHttpCall(ServiceCatalog catalog) {
     // region okhttp
-    OkHttpClient http =
-        DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
+    OkHttpClient http = DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog).build();
 
     Request request = new Request.Builder().url("http://orders/").build();
     // endregion

@@ -24,10 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Watches one service for one channel. The channel gets a new address list when the service
  * changes, a drain or an ejection ends, or a warm-up advances.
  *
- * <p>A service without a healthy instance is reported as an error, not as an empty list. gRPC then
- * keeps its working connections and fails calls only if there are none. An instance that the
- * catalog drops by mistake thus stays in use while it responds. While the catalog does not know the
- * service, the channel keeps its addresses.
+ * <p>A service without a healthy instance is reported as an error, so that calls fail with the
+ * reason. While the catalog does not know the service, the channel keeps its addresses.
  *
  * <p>The catalog watch and host name resolution run on the channel's offload executor. The listener
  * is called in the channel's synchronization context, which also guards the second group of fields.
@@ -37,7 +35,6 @@ final class CatalogNameResolver extends NameResolver {
   private final ServiceCatalog catalog;
   private final ServiceChooser chooser;
   private final Scheduling scheduling;
-  private final ConfigOrError serviceConfig;
   private final Object lookLock = new Object();
   private volatile Selection resolved = Selection.EMPTY;
   private volatile boolean linked;
@@ -48,16 +45,11 @@ final class CatalogNameResolver extends NameResolver {
   private boolean shutdown;
 
   CatalogNameResolver(
-      String service,
-      ServiceCatalog catalog,
-      ServiceChooser chooser,
-      Scheduling scheduling,
-      ConfigOrError serviceConfig) {
+      String service, ServiceCatalog catalog, ServiceChooser chooser, Scheduling scheduling) {
     this.service = service;
     this.catalog = catalog;
     this.chooser = chooser;
     this.scheduling = scheduling;
-    this.serviceConfig = serviceConfig;
   }
 
   @Override
@@ -145,7 +137,6 @@ final class CatalogNameResolver extends NameResolver {
         ResolutionResult.newBuilder()
             .setAddressesOrError(answer)
             .setAttributes(attributes)
-            .setServiceConfig(serviceConfig)
             .build());
     scheduleRefresh(selection.validUntil());
   }

@@ -59,9 +59,21 @@ final class ChannelChooser {
    */
   boolean isStillEligible(ServiceEntry entry) {
     try {
-      return !catalog.lookup(entry.instance().service(), entry::equals).isEmpty()
+      return !isWithdrawn(entry)
           && entry.instance().drainingUntil().isEmpty()
           && !chooser.isEjected(entry);
+    } catch (IllegalStateException closed) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether an instance of an earlier selection has changed or is gone. After the catalog
+   * is closed, none is, so that an application can finish its calls.
+   */
+  boolean isWithdrawn(ServiceEntry entry) {
+    try {
+      return catalog.lookup(entry.instance().service(), entry::equals).isEmpty();
     } catch (IllegalStateException closed) {
       return false;
     }

@@ -117,7 +117,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   /** Why the resolver has no addresses; OK while it has some. */
   private Status resolution = Status.OK;
 
-  private ChooserLoadBalancer(Helper helper) {
+  ChooserLoadBalancer(Helper helper) {
     this.helper = helper;
   }
 
@@ -155,7 +155,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     return Status.OK;
   }
 
-  /** The working connections stay, in case the catalog is wrong. */
+  /** Only connections to eligible instances stay, such as one whose host name does not resolve. */
   @Override
   public void handleNameResolutionError(Status error) {
     resolution = error;
@@ -212,14 +212,16 @@ final class ChooserLoadBalancer extends LoadBalancer {
     if (resolution.isOk()) {
       drop(endpoint -> !endpoint.isSelected && (isServed || !canStandIn(endpoint)));
     } else {
-      drop(endpoint -> !endpoint.isReady());
+      drop(endpoint -> !canStandIn(endpoint));
     }
-    Map<InstanceKey, Subchannel> ready = new HashMap<>();
+    Map<InstanceKey, ChooserPicker.Connection> ready = new HashMap<>();
     Status failure = resolution;
     boolean isConnecting = false;
     for (Endpoint endpoint : endpoints.values()) {
       if (endpoint.isReady()) {
-        ready.put(InstanceKey.of(endpoint.entry), endpoint.subchannel);
+        ready.put(
+            InstanceKey.of(endpoint.entry),
+            new ChooserPicker.Connection(endpoint.entry, endpoint.subchannel));
       } else if (endpoint.isFailing()) {
         failure = endpoint.state.getStatus();
       } else {

@@ -34,26 +34,27 @@ final class ChooserPicker extends SubchannelPicker {
     }
   }
 
+  /** A ready subchannel, and its instance as the resolver delivered it. */
+  record Connection(ServiceEntry entry, Subchannel subchannel) {}
+
   private final ChannelChooser chooser;
-  private final Map<InstanceKey, Subchannel> ready;
-  private final List<Subchannel> all;
+  private final Map<InstanceKey, Connection> ready;
 
   /**
    * @param ready not empty
    */
-  ChooserPicker(ChannelChooser chooser, Map<InstanceKey, Subchannel> ready) {
+  ChooserPicker(ChannelChooser chooser, Map<InstanceKey, Connection> ready) {
     this.chooser = chooser;
     this.ready = Map.copyOf(ready);
-    this.all = List.copyOf(ready.values());
   }
 
   @Override
   public PickResult pickSubchannel(PickSubchannelArgs call) {
     Chosen chosen = chooser.choose(entry -> ready.containsKey(InstanceKey.of(entry))).orElse(null);
-    if (chosen == null) { // a working connection is better than none
-      return PickResult.withSubchannel(all.get(ThreadLocalRandom.current().nextInt(all.size())));
+    if (chosen == null) {
+      return anyRegistered();
     }
-    Subchannel subchannel = requireNonNull(ready.get(InstanceKey.of(chosen.entry())));
+    Subchannel subchannel = requireNonNull(ready.get(InstanceKey.of(chosen.entry()))).subchannel;
     if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
       return PickResult.withSubchannel(subchannel);
     }
@@ -67,6 +68,19 @@ final class ChooserPicker extends SubchannelPicker {
             return new AttemptTracer(chosen.begin(), info.getCallOptions().getDeadline());
           }
         });
+  }
+
+  /**
+   * No selected instance is connected. A connection to an ejected or distant one is better than
+   * none. If all were withdrawn, the call waits for the resolver, which is about to report that.
+   */
+  private PickResult anyRegistered() {
+    List<Connection> left =
+        ready.values().stream().filter(it -> !chooser.isWithdrawn(it.entry)).toList();
+    return left.isEmpty()
+        ? PickResult.withNoResult()
+        : PickResult.withSubchannel(
+            left.get(ThreadLocalRandom.current().nextInt(left.size())).subchannel);
   }
 
   private static boolean hasExpired(@Nullable Deadline deadline) {

@@ -11,7 +11,6 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +27,9 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>The resolver supplies a service config that selects the load balancing policy {@code
- * paceline}: the service's chooser picks the instance of each call, and ejects those that fail. To
- * use another policy or a service config of your own, call {@code disableServiceConfigLookUp()} on
- * the channel's builder.
+ * <p>Such a channel uses the load balancing policy {@code paceline}, unless it names another one:
+ * the service's chooser picks the instance of each call, and ejects those that fail. The channel
+ * keeps its own service config, such as a retry policy.
  *
  * <p>The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
  */
@@ -41,12 +39,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
 
   private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
 
-  private static final Map<String, ?> SERVICE_CONFIG =
-      Map.of("loadBalancingConfig", List.of(Map.of(SCHEME, Map.of())));
-
   static {
     // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
-    LoadBalancerRegistry.getDefaultRegistry().register(new ChooserLoadBalancer.Provider());
+    LoadBalancerRegistry policies = LoadBalancerRegistry.getDefaultRegistry();
+    policies.register(new ChooserLoadBalancer.Provider());
+    DefaultPolicy.registerIn(policies);
   }
 
   private final ServiceCatalog catalog;
@@ -87,12 +84,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
           "the target (" + target + ") must be paceline:///SERVICE, with three slashes");
     }
     String service = path.substring(1);
-    return new CatalogNameResolver(
-        service,
-        catalog,
-        choosers.apply(service),
-        Scheduling.of(args),
-        args.getServiceConfigParser().parseServiceConfig(SERVICE_CONFIG));
+    return new CatalogNameResolver(service, catalog, choosers.apply(service), Scheduling.of(args));
   }
 
   @Override

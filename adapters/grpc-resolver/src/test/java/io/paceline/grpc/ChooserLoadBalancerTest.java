@@ -18,6 +18,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -237,14 +239,59 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
+  void the_last_instance_gets_no_call_after_it_loses_the_tag_of_the_filter() throws Exception {
+    chooser.filter(ServiceFilter.tag("primary"));
+    channel = open(builder());
+    ServiceInstance.Builder a =
+        ServiceInstance.builder("orders").port(new Backend("a", 0).server.getPort());
+    catalog.put("a", a.tags("primary").build());
+    awaitAnswers("a");
+    catalog.put("a", a.tags("replica").build());
+    assertThatThrownBy(() -> WhoService.ask(channel)).hasMessageContaining("(1 registered)");
+  }
+
+  @Test
+  void a_channel_keeps_its_retry_policy_and_is_still_balanced() throws Exception {
+    Map<String, ?> policy =
+        Map.of(
+            "maxAttempts",
+            2.0,
+            "initialBackoff",
+            "0.001s",
+            "maxBackoff",
+            "0.001s",
+            "backoffMultiplier",
+            1.0,
+            "retryableStatusCodes",
+            List.of("ABORTED"));
+    Map<String, ?> allMethods = Map.of("name", List.of(Map.of()), "retryPolicy", policy);
+    channel = open(builder().defaultServiceConfig(Map.of("methodConfig", List.of(allMethods))));
+    Backend a = instance("a");
+    a.fault =
+        call -> {
+          a.fault = null;
+          call.close(Status.ABORTED, new Metadata());
+        };
+    assertThat(WhoService.ask(channel)).isEqualTo("a");
+    assertThat(a.takenOver).hasValue(1);
+    instance("b");
+    awaitAnswers("a", "b");
+  }
+
+  @Test
   void a_channel_may_use_another_policy() throws Exception {
     instance("a");
     instance("b");
-    ManagedChannel first =
-        open(builder().disableServiceConfigLookUp().defaultLoadBalancingPolicy("pick_first"));
-    for (int i = 0; i < 30; i++) {
-      assertThat(WhoService.ask(first)).isEqualTo("a");
-    }
+    Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of())));
+    channel = open(builder().defaultServiceConfig(config));
+    assertThat(answers()).containsExactly("a");
+  }
+
+  @Test
+  void a_channel_with_another_target_keeps_the_default_policy_of_grpc() throws Exception {
+    String address = "127.0.0.1:" + new Backend("a", 0).server.getPort();
+    channel = open(Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()));
+    assertThat(answers()).containsExactly("a");
   }
 
   private ManagedChannelBuilder<?> builder() {

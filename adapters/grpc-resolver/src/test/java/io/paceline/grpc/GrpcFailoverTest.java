@@ -117,12 +117,11 @@ class GrpcFailoverTest {
   }
 
   @Test
-  void a_service_that_vanishes_from_the_catalog_is_called_as_long_as_it_answers() throws Exception {
+  void the_last_instance_gets_no_call_after_it_is_withdrawn() throws Exception {
     Peer a = peer("a");
     awaitAnswers("a");
     a.node().paceline().registry().deregister("orders").join(); // the server lives on
     cluster.awaitConverged();
-    assertThat(client.catalog().lookup("orders").entries()).isEmpty();
-    assertThat(answers()).containsExactly("a");
+    assertThatThrownBy(() -> WhoService.ask(channel)).hasMessageContaining("no service orders");
   }
 }

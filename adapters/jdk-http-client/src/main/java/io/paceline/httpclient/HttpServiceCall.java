@@ -9,25 +9,20 @@ import io.paceline.catalog.adapter.ServiceChoosers;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.PushPromiseHandler;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** One request to a service, from the first choice to the last attempt. */
@@ -39,9 +34,6 @@ final class HttpServiceCall<T> {
   private final BodyHandler<T> handler;
   private final String service;
   private final long begunNanos = System.nanoTime();
-
-  /** The client reads the body only once it is connected, and a stream can be read only once. */
-  private volatile boolean isBodyRead;
 
   HttpServiceCall(
       HttpClient client,
@@ -55,24 +47,6 @@ final class HttpServiceCall<T> {
     this.request = request;
     this.handler = requireNonNull(handler, "handler");
     this.service = request.uri().getHost();
-  }
-
-  HttpResponse<T> send() throws IOException, InterruptedException {
-    try {
-      loaded().get();
-    } catch (ExecutionException e) {
-      throw new IOException("could not load " + service, e.getCause());
-    }
-    CallAttempt next = begin();
-    while (true) {
-      try (CallAttempt attempt = next) {
-        try {
-          return client.send(requestTo(attempt.entry()), reportingTo(attempt));
-        } catch (IOException e) {
-          next = retry(attempt, e).orElseThrow(() -> described(attempt, e));
-        }
-      }
-    }
   }
 
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
@@ -134,7 +108,8 @@ final class HttpServiceCall<T> {
   private CompletableFuture<HttpResponse<T>> exchange(
       CallAttempt attempt, @Nullable PushPromiseHandler<T> pushes) {
     try {
-      return client.sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
+      return new AttemptHttpClient(client, attempt)
+          .sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
     } catch (ConnectException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -161,18 +136,16 @@ final class HttpServiceCall<T> {
   }
 
   private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {
-    boolean isUnsent =
-        !isBodyRead
-            && (failure instanceof ConnectException
-                || failure instanceof HttpConnectTimeoutException
-                || failure instanceof SSLHandshakeException);
-    failed.end(isUnsent ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
+    failed.fail(failure);
     // When the request's own timeout ends, the client may report a connect timeout.
     return timeLeft().filter(Duration::isZero).isPresent() ? Optional.empty() : failed.retry();
   }
 
   /** The JDK's exception names no address, and the caller does not know which one was chosen. */
   private IOException described(CallAttempt attempt, IOException failure) {
+    if (attempt.isSent() && failure instanceof ConnectException) { // which would invite a retry
+      return new IOException("could not connect again after the request was sent", failure);
+    }
     if (!(failure instanceof ConnectException) || failure.getMessage() != null) {
       return failure;
     }
@@ -212,27 +185,7 @@ final class HttpServiceCall<T> {
       throw new ConnectException("the address " + address + " is not valid in a URI");
     }
     timeLeft().ifPresent(left -> copy.timeout(left.plusNanos(1))); // zero is not allowed
-    request.bodyPublisher().ifPresent(body -> copy.method(request.method(), new WatchedBody(body)));
     return copy.build();
-  }
-
-  private final class WatchedBody implements BodyPublisher {
-    private final BodyPublisher body;
-
-    WatchedBody(BodyPublisher body) {
-      this.body = body;
-    }
-
-    @Override
-    public long contentLength() {
-      return body.contentLength();
-    }
-
-    @Override
-    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
-      isBodyRead = true;
-      body.subscribe(subscriber);
-    }
   }
 
   /** As with the JDK's own client, cancelling a dependent future cancels the call. */

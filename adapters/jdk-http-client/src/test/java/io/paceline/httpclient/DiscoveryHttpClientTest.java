@@ -1,10 +1,10 @@
 package io.paceline.httpclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.X509Bundle;
+import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.HttpCallerContract;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.ConnectException;
@@ -99,11 +99,19 @@ class DiscoveryHttpClientTest {
     }
 
     @Test
-    void a_client_that_follows_redirects_is_rejected() {
-      assertThatIllegalArgumentException()
-          .isThrownBy(
-              () -> wrap(HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL)))
-          .withMessageContaining("must be NEVER");
+    void a_request_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
+      String dead = "http://127.0.0.1:" + Ports.free();
+      instance("a")
+          .respond(
+              request -> ScriptedHttpServer.response("303 See Other\r\nLocation: " + dead, ""));
+      ScriptedHttpServer b = instance("b");
+      HttpClient following =
+          wrap(HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL));
+      assertThatThrownBy(() -> following.send(get(ORDERS), BodyHandlers.ofString()))
+          .isNotInstanceOf(ConnectException.class)
+          .hasCauseInstanceOf(ConnectException.class);
+      assertThat(b.received()).isEmpty();
+      assertThat(catalog.probed()).isEmpty();
     }
   }
 

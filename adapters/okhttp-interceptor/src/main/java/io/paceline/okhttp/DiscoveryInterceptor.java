@@ -16,8 +16,12 @@ import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import okhttp3.Call;
@@ -27,6 +31,7 @@ import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes OkHttp send a request for {@code http://orders/…} to an instance of that service. Requests
@@ -34,9 +39,9 @@ import okhttp3.Response;
  *
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
  *
- * <p>A request that could not be sent goes to another instance. A call without an instance fails
- * with a {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe
- * for use by many threads.
+ * <p>A request that could not be sent, or that waits for a silent host, goes to another instance. A
+ * call without an instance fails with a {@link NoInstanceException}. See {@link ServiceChooser} for
+ * balancing and ejection. Safe for use by many threads.
  */
 public final class DiscoveryInterceptor {
   /*
@@ -45,12 +50,16 @@ public final class DiscoveryInterceptor {
    * port and Dns, which keeps those of different instances apart.
    *
    * An exception does not tell whether the request was sent, because OkHttp follows redirects and
-   * retries by itself. A network interceptor does: it runs only once there is a connection.
+   * retries by itself. A network interceptor does: it runs only once there is a connection. Until
+   * then, the attempt can be given up by closing its socket.
    */
 
   private final ServiceCatalog catalog;
   private final ServiceChoosers choosers;
   private final PooledSockets sockets = new PooledSockets();
+
+  /** Not a tag of the request, which a later interceptor could lose by building a new one. */
+  private final Map<Call, Delivery> deliveries = new ConcurrentHashMap<>();
 
   private DiscoveryInterceptor(ServiceCatalog catalog, ServiceChoosers choosers) {
     this.catalog = catalog;
@@ -95,6 +104,7 @@ public final class DiscoveryInterceptor {
     while (true) {
       try (CallAttempt attempt = next) {
         Delivery delivery = new Delivery(attempt);
+        deliveries.put(chain.call(), delivery);
         try {
           Response response = send(chain, delivery);
           // An interceptor may send the response's request again; it must name the service.
@@ -105,14 +115,16 @@ public final class DiscoveryInterceptor {
           if (isAbandoned(chain.call(), begunNanos)) {
             throw e;
           }
-          attempt.end(delivery.isSent ? CallOutcome.NO_RESPONSE : CallOutcome.CONNECT_FAILURE);
+          attempt.fail(e);
           if (chain.call().isCanceled()) {
             throw e;
           }
-          if (delivery.isSent && e instanceof ConnectException) { // which would invite a retry
+          if (attempt.isSent() && e instanceof ConnectException) { // which would invite a retry
             throw new IOException("could not connect again after the request was sent", e);
           }
-          next = attempt.retry().orElseThrow(() -> e);
+          next = attempt.retry().orElseThrow(() -> delivery.explain(e));
+        } finally {
+          deliveries.remove(chain.call());
         }
       }
     }
@@ -137,23 +149,24 @@ public final class DiscoveryInterceptor {
   }
 
   private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {
+    delivery.attempt.watch(delivery::abort);
     ServiceEntry instance = delivery.attempt.entry();
     if (instance.port() == 0) {
       throw new ConnectException("instance " + instance.instance().id() + " has no port");
     }
     Request original = chain.request();
     HttpUrl url = original.url().newBuilder().port(instance.port()).build();
-    Request request = original.newBuilder().url(url).tag(Delivery.class, delivery).build();
+    Request request = original.newBuilder().url(url).build();
     Interceptor.Chain toInstance =
         chain
             .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
             .withProxy(Proxy.NO_PROXY) // a proxy would resolve the service's name itself
-            .withSocketFactory(PooledSockets.checkable(chain.getSocketFactory()));
+            .withSocketFactory(new AttemptSockets(chain.getSocketFactory(), delivery::onNewSocket));
     while (true) {
       try {
         return toInstance.proceed(request);
       } catch (PooledSockets.ClosedByPeerException e) {
-        if (delivery.isSent) {
+        if (delivery.attempt.isSent()) {
           throw e;
         }
         // Nothing was written, and the pool has one connection less: try the next, or a new one.
@@ -163,12 +176,14 @@ public final class DiscoveryInterceptor {
 
   private Response onConnected(Interceptor.Chain chain) throws IOException {
     Request request = chain.request();
-    Delivery delivery = request.tag(Delivery.class);
+    Delivery delivery = deliveries.get(chain.call());
     if (delivery == null) {
       return chain.proceed(request);
     }
     sockets.requireOpen(requireNonNull(chain.connection()));
-    delivery.isSent = true;
+    if (!delivery.attempt.markSent()) {
+      throw new ConnectException("the attempt was given up");
+    }
     Response response = chain.proceed(request);
     delivery.attempt.end(CallOutcome.ofHttpStatus(response.code()));
     return chain.getFollowRedirects() ? withRedirectToSameInstance(response) : response;
@@ -203,13 +218,39 @@ public final class DiscoveryInterceptor {
     return ServiceUrls.namesService(url.scheme(), url.host(), url.port());
   }
 
-  /** An attempt, as a tag of its request. OkHttp runs all interceptors of a call on one thread. */
+  /** An attempt and its sockets. OkHttp may connect on another thread than that of the call. */
   private static final class Delivery {
     final CallAttempt attempt;
-    boolean isSent;
+
+    // Guarded by this.
+    private final List<Socket> sockets = new ArrayList<>();
+    private @Nullable ConnectException reason;
 
     Delivery(CallAttempt attempt) {
       this.attempt = attempt;
+    }
+
+    synchronized void onNewSocket(Socket socket) {
+      sockets.add(socket);
+      if (reason != null) {
+        abort(reason);
+      }
+    }
+
+    synchronized void abort(ConnectException why) {
+      reason = why;
+      for (Socket socket : sockets) {
+        try {
+          socket.close();
+        } catch (IOException e) {
+          why.addSuppressed(e);
+        }
+      }
+    }
+
+    /** Replaces OkHttp's "Socket closed" with the reason why it was closed. */
+    synchronized IOException explain(IOException failure) {
+      return reason == null ? failure : reason;
     }
   }
 

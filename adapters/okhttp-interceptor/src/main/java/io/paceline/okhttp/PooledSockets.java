@@ -1,14 +1,11 @@
 package io.paceline.okhttp;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
-import javax.net.SocketFactory;
 import okhttp3.Connection;
 import okhttp3.Protocol;
 
@@ -19,8 +16,6 @@ import okhttp3.Protocol;
  * with a channel can be checked without blocking. Safe for use by many threads.
  */
 final class PooledSockets {
-  private static final SocketFactory WITH_CHANNELS = new ChannelSocketFactory();
-
   private final Set<Connection> used =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -31,11 +26,6 @@ final class PooledSockets {
     ClosedByPeerException() {
       super("the instance has closed the pooled connection");
     }
-  }
-
-  /** Replaces the default factory. The sockets of an application's own factory are not checked. */
-  static SocketFactory checkable(SocketFactory factory) {
-    return factory.equals(SocketFactory.getDefault()) ? WITH_CHANNELS : factory;
   }
 
   /** HTTP/2 needs no check, because a thread of OkHttp reads from the connection all the time. */
@@ -57,34 +47,6 @@ final class PooledSockets {
       return isIdle;
     } catch (IOException reset) {
       return false;
-    }
-  }
-
-  /** Makes only unconnected sockets, which are all that OkHttp asks for. */
-  private static final class ChannelSocketFactory extends SocketFactory {
-    @Override
-    public Socket createSocket() throws IOException {
-      return SocketChannel.open().socket();
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) {
-      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) {
-      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException("OkHttp asks only for unconnected sockets");
     }
   }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class DiscoveryInterceptorTest extends HttpCallerContract {
   private OkHttpClient http =
       DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog.front(), this::chooser)
+          .connectTimeout(PATIENCE)
           .readTimeout(PATIENCE)
           .build();
 

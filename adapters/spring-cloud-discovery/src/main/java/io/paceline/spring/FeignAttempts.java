@@ -6,7 +6,9 @@ import feign.Response;
 import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancedRetryFactory;
@@ -25,6 +27,12 @@ import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLo
 final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer {
   /** Feign's requests have no attributes. */
   private static final ThreadLocal<ServiceInstance> CHOSEN = new ThreadLocal<>();
+
+  /** By name, because the class was renamed within Feign 13. */
+  private static final Set<String> DEFAULT_TRANSPORTS =
+      Set.of("feign.Client$Default", "feign.DefaultClient");
+
+  private static final Request.Options DEFAULT_OPTIONS = new Request.Options();
 
   private final Client transport;
   private final List<LoadBalancerFeignRequestTransformer> transformers;
@@ -71,29 +79,35 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
     if (chosen == null) {
       return transport.execute(request, options); // a client with a fixed URL
     }
+    if (!(chosen instanceof ChosenInstance ours)) {
+      return transport.execute(to(chosen, request), options);
+    }
     return HttpAttempts.run(
-        chosen,
-        new HttpAttempts.Exchange<>() {
-          @Override
-          public Response send(ServiceInstance instance) throws IOException {
-            return transport.execute(to(instance, request), options);
-          }
-
-          @Override
-          public CallOutcome outcome(Response response) {
-            return CallOutcome.ofHttpStatus(response.status());
-          }
-
-          /**
-           * {@code HttpURLConnection}, Feign's default, silently repeats a POST that has no body to
-           * stream if its connection breaks (JDK-6382788). At a killed instance that ends in a
-           * connect failure, although the request has arrived.
-           */
-          @Override
-          public boolean mayRetry() {
-            return request.httpMethod() != Request.HttpMethod.POST || request.length() > 0;
-          }
+        ours,
+        (instance, attempt) -> {
+          Request routed = to(instance, request);
+          HttpAttempts.handOver(attempt, routed.httpMethod().name(), isStreamed(routed));
+          Response response = transport.execute(routed, withConnectTimeout(options));
+          attempt.end(CallOutcome.ofHttpStatus(response.status()));
+          return response;
         });
+  }
+
+  /**
+   * Feign's default transport streams a body through {@code HttpURLConnection}, which then neither
+   * follows a redirect nor repeats the request. Without a body it does both (JDK-6382788).
+   */
+  private boolean isStreamed(Request request) {
+    return request.length() > 0 && DEFAULT_TRANSPORTS.contains(transport.getClass().getName());
+  }
+
+  private static Request.Options withConnectTimeout(Request.Options options) {
+    return options.connectTimeoutMillis() == DEFAULT_OPTIONS.connectTimeoutMillis()
+        ? new Request.Options(
+            HttpAttempts.CONNECT_TIMEOUT,
+            Duration.ofMillis(options.readTimeoutMillis()),
+            options.isFollowRedirects())
+        : options;
   }
 
   private Request to(ServiceInstance instance, Request request) {

@@ -1,63 +1,64 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.Set;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** Reports the attempts of an HTTP call, whichever client library sends it. */
+/** The rules for the attempts of an HTTP call, whichever of Spring's clients sends it. */
 final class HttpAttempts {
-  /** Exceptions can have a cycle of causes. */
-  private static final int CAUSES_MAX = 8;
+  /**
+   * For an {@code HttpURLConnection} without a connect timeout of the application. It allows for
+   * one lost SYN, which is repeated after a second.
+   */
+  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** These only read (RFC 9110, 9.2.1), and every transport repeats them by itself. */
+  private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
   /** A blocking call that can be sent to any instance of its service. */
   interface Exchange<T> {
-    T send(ServiceInstance instance) throws IOException;
-
-    CallOutcome outcome(T response) throws IOException;
-
-    /** False if a connect failure does not prove that the request was never sent. */
-    default boolean mayRetry() {
-      return true;
-    }
+    /** Sends the request, and ends the attempt if there is a response. */
+    T send(ServiceInstance instance, CallAttempt attempt) throws IOException;
   }
 
   private HttpAttempts() {}
 
   /** Sends the call, and again to other instances while it was never sent and the budget lasts. */
-  static <T> T run(ServiceInstance instance, Exchange<T> exchange) throws IOException {
-    if (!(instance instanceof ChosenInstance chosen)) {
-      return exchange.send(instance);
-    }
-    CallAttempt attempt = chosen.begin();
+  static <T> T run(ChosenInstance chosen, Exchange<T> exchange) throws IOException {
+    CallAttempt next = chosen.begin();
     while (true) {
-      try {
-        T response = exchange.send(chosen.target(attempt));
-        attempt.end(exchange.outcome(response));
-        return response;
-      } catch (IOException e) {
-        attempt.end(Thread.currentThread().isInterrupted() ? CallOutcome.CANCELLED : outcome(e));
-        if (!exchange.mayRetry()) {
-          throw e;
+      try (CallAttempt attempt = next) {
+        try {
+          return exchange.send(chosen.target(attempt), attempt);
+        } catch (IOException e) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
+          attempt.fail(e);
+          next = attempt.retry().orElseThrow(() -> e);
+        } catch (RuntimeException e) { // it may be the client's reaction to being given up
+          next = attempt.retry().orElseThrow(() -> e);
         }
-        attempt = attempt.retry().orElseThrow(() -> e);
-      } catch (RuntimeException | Error e) {
-        attempt.close();
-        throw e;
       }
     }
   }
 
-  /** The outcome of a transport's failure. In doubt, the request may have been sent. */
-  static CallOutcome outcome(Throwable failure) {
-    Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-      if (cause instanceof IOException e
-          && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE) {
-        return CallOutcome.CONNECT_FAILURE;
-      }
-      cause = cause.getCause();
+  /**
+   * Prepares an attempt for a transport that does not tell when it writes a request, and that may
+   * follow a redirect or reconnect by itself.
+   *
+   * @param isProvable whether a connect failure of a second connection cannot be mistaken for one
+   *     of the first, for example because reading the body marks the attempt as sent
+   */
+  static void handOver(CallAttempt attempt, String method, boolean isProvable)
+      throws ConnectException {
+    if (isProvable || SAFE_METHODS.contains(method)) {
+      attempt.handOver();
+    } else {
+      attempt.handOverWithoutRetry();
     }
-    return CallOutcome.NO_RESPONSE;
   }
 }

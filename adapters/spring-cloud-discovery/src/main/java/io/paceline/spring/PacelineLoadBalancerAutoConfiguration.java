@@ -10,12 +10,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Lets Spring Cloud LoadBalancer choose from the node's catalog, and lets its HTTP clients report
@@ -25,7 +28,7 @@ import org.springframework.context.annotation.Configuration;
     after = PacelineDiscoveryAutoConfiguration.class,
     afterName = "org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration",
     beforeName = {
-      "org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration",
+      "org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration",
       "org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerClientAutoConfiguration"
     })
 @ConditionalOnClass(LoadBalancerClientFactory.class)
@@ -37,8 +40,10 @@ public class PacelineLoadBalancerAutoConfiguration {
   static class ForRestClient {
     @Bean
     @ConditionalOnMissingBean
-    LoadBalancerClient pacelineLoadBalancerClient(LoadBalancerClientFactory balancers) {
-      return new RestAttempts(balancers);
+    @Lazy // an application without a blocking client has no LoadBalancerClient
+    LoadBalancerRequestFactory pacelineLoadBalancerRequestFactory(
+        LoadBalancerClient balancer, ObjectProvider<LoadBalancerRequestTransformer> transformers) {
+      return new RestAttempts(balancer, transformers.orderedStream().toList());
     }
   }
 

@@ -2,18 +2,31 @@ package io.paceline.spring;
 
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
+import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
+import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
+import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Reports and retries the calls of {@code WebClient}. Spring's filter shows the chosen instance
@@ -49,17 +62,78 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
   private Mono<ClientResponse> attempt(
       ClientRequest request, ExchangeFunction next, ChosenInstance chosen, CallAttempt attempt) {
     ServiceInstance target = chosen.target(attempt);
-    return Mono.defer(() -> next.exchange(to(target, request)))
+    Sinks.One<ClientResponse> givenUp = Sinks.one();
+    attempt.watch(givenUp::tryEmitError);
+    Mono<ClientResponse> exchange =
+        Mono.defer(() -> next.exchange(reportingTo(attempt, to(target, request))));
+    return Mono.firstWithSignal(exchange, givenUp.asMono())
         .doOnNext(response -> attempt.end(CallOutcome.ofHttpStatus(response.statusCode().value())))
         .onErrorResume(
-            failure -> {
-              attempt.end(outcome(failure, target));
-              return attempt
-                  .retry()
-                  .map(retry -> attempt(request, next, chosen, retry))
-                  .orElseGet(() -> Mono.error(failure));
-            })
+            failure ->
+                blocking(() -> retry(attempt, failure, target))
+                    .flatMap(retry -> attempt(request, next, chosen, retry))
+                    .switchIfEmpty(Mono.error(() -> explained(failure, request))))
         .doFinally(signal -> attempt.close());
+  }
+
+  /** A later filter may fail with a call of its own, for example to fetch a token. */
+  private static @Nullable CallAttempt retry(
+      CallAttempt attempt, Throwable failure, ServiceInstance target) {
+    if (failure instanceof WebClientRequestException transport
+        && target.getUri().getAuthority().equals(transport.getUri().getAuthority())) {
+      attempt.fail(failure);
+    }
+    return attempt.retry().orElse(null);
+  }
+
+  /** Gives the reason of an attempt that was given up the type of WebClient's own failures. */
+  private static Throwable explained(Throwable failure, ClientRequest request) {
+    return failure instanceof ConnectException
+        ? new WebClientRequestException(failure, request.method(), request.url(), request.headers())
+        : failure;
+  }
+
+  /**
+   * No connector writes before it has filled in its own request. Reactor Netty does that when it
+   * has a connection, so until then the attempt is watched. The others do it before they connect,
+   * so the attempt is handed over, and counts as sent once they read the body.
+   */
+  private static ClientRequest reportingTo(CallAttempt attempt, ClientRequest request) {
+    AtomicBoolean isBodyWatched = new AtomicBoolean();
+    Callable<CallAttempt> handOver =
+        () -> {
+          HttpAttempts.handOver(attempt, request.method().name(), isBodyWatched.get());
+          return attempt;
+        };
+    BodyInserter<Void, ClientHttpRequest> body =
+        (message, context) ->
+            request
+                .body()
+                .insert(
+                    attempt.isSent()
+                        ? message
+                        : new MarkingRequest(message, attempt, isBodyWatched),
+                    context);
+    return ClientRequest.from(request)
+        .httpRequest(
+            message -> {
+              if (!isReactorNetty(message)) {
+                message.beforeCommit(() -> blocking(handOver).then());
+              } else if (!attempt.markSent()) {
+                throw new CancellationException("the attempt was given up");
+              }
+            })
+        .body(body)
+        .build();
+  }
+
+  private static boolean isReactorNetty(ClientHttpRequest message) {
+    return message.getNativeRequest().getClass().getName().startsWith("reactor.netty.");
+  }
+
+  /** Probes block, which an event loop must not. */
+  private static <T> Mono<T> blocking(Callable<T> task) {
+    return Mono.fromCallable(task).subscribeOn(Schedulers.boundedElastic());
   }
 
   private ClientRequest to(ServiceInstance instance, ClientRequest request) {
@@ -71,11 +145,34 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
     return result;
   }
 
-  /** A later filter may fail with a call of its own, for example to fetch a token. */
-  private static CallOutcome outcome(Throwable failure, ServiceInstance target) {
-    return failure instanceof WebClientRequestException transport
-            && target.getUri().getAuthority().equals(transport.getUri().getAuthority())
-        ? HttpAttempts.outcome(transport)
-        : CallOutcome.CANCELLED;
+  /** Marks the attempt as sent when the connector reads the body. */
+  private static final class MarkingRequest extends ClientHttpRequestDecorator {
+    private final CallAttempt attempt;
+    private final AtomicBoolean isBodyWatched;
+
+    MarkingRequest(ClientHttpRequest request, CallAttempt attempt, AtomicBoolean isBodyWatched) {
+      super(request);
+      this.attempt = attempt;
+      this.isBodyWatched = isBodyWatched;
+    }
+
+    @Override
+    public Mono<Void> writeWith(Publisher<? extends DataBuffer> body) {
+      return super.writeWith(marking(body));
+    }
+
+    @Override
+    public Mono<Void> writeAndFlushWith(Publisher<? extends Publisher<? extends DataBuffer>> body) {
+      return super.writeAndFlushWith(marking(body));
+    }
+
+    /** A connector does not read a body that it knows to be empty. */
+    private <T> Publisher<T> marking(Publisher<T> body) {
+      if (getHeaders().getContentLength() == 0) {
+        return body;
+      }
+      isBodyWatched.set(true);
+      return Flux.from(body).doOnSubscribe(subscription -> attempt.markSent());
+    }
   }
 }

@@ -1,20 +1,29 @@
 package io.paceline.spring;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.sun.net.httpserver.HttpServer;
+import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
+import io.paceline.testing.Ports;
+import io.paceline.testing.fakes.SilentHost;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -28,7 +37,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -51,7 +62,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.http.client.reactive.ClientHttpConnector;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.client.RestClient;
@@ -142,39 +159,61 @@ class LoadBalancerTest {
     String post();
   }
 
+  /**
+   * Each client with its usual transports. All follow redirects, as with Spring Boot's defaults.
+   */
   enum SpringClient {
     REST_CLIENT,
+    REST_CLIENT_ON_REACTOR,
     REST_TEMPLATE,
     WEB_CLIENT,
+    WEB_CLIENT_ON_JDK,
     FEIGN;
+
+    private static final HttpClient JDK =
+        HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
 
     String service(String purpose) {
       return purpose + ordinal();
     }
 
-    @Nullable String post(String service, String body) {
+    /** Sends a POST, without a body if that is null. */
+    @Nullable String post(String service, @Nullable String body) {
       String url = "http://" + service + "/";
       return switch (this) {
-        case REST_CLIENT ->
-            restClient().build().post().uri(url).body(body).retrieve().body(String.class);
+        case REST_CLIENT -> post(new JdkClientHttpRequestFactory(JDK), url, body);
+        case REST_CLIENT_ON_REACTOR ->
+            post(new ReactorClientHttpRequestFactory(reactor()), url, body);
         case REST_TEMPLATE ->
             caller.getBean(RestTemplate.class).postForObject(url, body, String.class);
-        case WEB_CLIENT ->
-            webClient().post().uri(url).bodyValue(body).retrieve().bodyToMono(String.class).block();
-        case FEIGN ->
-            new FeignClientBuilder(caller).forType(EchoApi.class, service).build().post(body);
+        case WEB_CLIENT -> post(new ReactorClientHttpConnector(reactor()), url, body);
+        case WEB_CLIENT_ON_JDK -> post(new JdkClientHttpConnector(JDK), url, body);
+        case FEIGN -> {
+          EchoApi api = new FeignClientBuilder(caller).forType(EchoApi.class, service).build();
+          yield body == null ? api.post() : api.post(body);
+        }
       };
     }
 
-    @Nullable String postNothing(String service) {
-      String url = "http://" + service + "/";
-      return switch (this) {
-        case REST_CLIENT -> restClient().build().post().uri(url).retrieve().body(String.class);
-        case REST_TEMPLATE ->
-            caller.getBean(RestTemplate.class).postForObject(url, null, String.class);
-        case WEB_CLIENT -> webClient().post().uri(url).retrieve().bodyToMono(String.class).block();
-        case FEIGN -> new FeignClientBuilder(caller).forType(EchoApi.class, service).build().post();
-      };
+    private static @Nullable String post(
+        ClientHttpRequestFactory transport, String url, @Nullable String body) {
+      var request = restClient().clone().requestFactory(transport).build().post().uri(url);
+      return (body == null ? request : request.body(body)).retrieve().body(String.class);
+    }
+
+    private static @Nullable String post(
+        ClientHttpConnector transport, String url, @Nullable String body) {
+      var request = webClient().clone().clientConnector(transport).build().post().uri(url);
+      return (body == null ? request : request.bodyValue(body))
+          .retrieve()
+          .bodyToMono(String.class)
+          .block();
+    }
+
+    private static reactor.netty.http.client.HttpClient reactor() {
+      return reactor.netty.http.client.HttpClient.create()
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // none, as with the JDK
+          .followRedirect((request, response) -> response.status().code() == 303);
     }
   }
 
@@ -272,21 +311,91 @@ class LoadBalancerTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_post_without_a_body_is_not_repeated_if_its_instance_is_killed(SpringClient client)
-      throws Exception {
-    String service = client.service("killed");
-    try (ServerSocket listener = new ServerSocket(0, 1, LOOPBACK)) {
-      registerAndAddEchoOnceChosen(service, listener.getLocalPort());
-      FutureTask<?> call = new FutureTask<>(() -> client.postNothing(service));
-      new Thread(call).start();
-      try (Socket connection = listener.accept();
-          listener) { // closed first, so that no second connection is accepted
-        assertThat(connection.getInputStream().read(new byte[4096])).isPositive();
-      }
+  void a_post_without_a_body_is_retried_if_its_instance_refuses(SpringClient client) {
+    int refusing = Ports.free();
+    registerAndAddEchoOnceChosen(client.service("closed"), refusing);
+    client.post(client.service("closed"), null);
+    assertThat(attempts).containsExactly(refusing, echoPort());
+  }
 
-      assertThatException().isThrownBy(call::get);
-      assertThat(attempts).containsExactly(listener.getLocalPort());
+  @ParameterizedTest
+  @EnumSource
+  void a_call_does_not_wait_for_a_silent_host(SpringClient client) throws IOException {
+    try (SilentHost silent = new SilentHost()) {
+      registerAndAddEchoOnceChosen(client.service("silent"), silent.port());
+      assertThat(client.post(client.service("silent"), "order 1")).isEqualTo("order 1");
+      assertThat(attempts).containsExactly(silent.port(), echoPort());
     }
+  }
+
+  /** Each client, with and without a body, is killed or sends a redirect to its own closed port. */
+  static Stream<Arguments> lastWords() {
+    String redirect =
+        "HTTP/1.1 303 See Other\r\n"
+            + "Location: /receipt\r\n"
+            + "Connection: close\r\n"
+            + "Content-Length: 0\r\n\r\n";
+    return Stream.of(SpringClient.values())
+        .flatMap(
+            client ->
+                Stream.of(
+                    arguments(client, "order 1", redirect),
+                    arguments(client, null, redirect),
+                    arguments(client, null, "")));
+  }
+
+  @ParameterizedTest(name = "{index}: {0}")
+  @MethodSource("lastWords")
+  void a_post_is_not_repeated_if_its_instance_stops_after_it_arrived(
+      SpringClient client, @Nullable String body, String response) throws Exception {
+    ServerSocket listener = new ServerSocket(0, 50, LOOPBACK);
+    String service = "stopped" + listener.getLocalPort();
+    registerAndAddEchoOnceChosen(service, listener.getLocalPort());
+    FutureTask<?> call = inBackground(() -> client.post(service, body));
+    try (Socket connection = acceptRequest(listener)) {
+      listener.close(); // first, so that no second connection is accepted
+      connection.getOutputStream().write(response.getBytes(US_ASCII));
+      connection.shutdownOutput();
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .until(call::isDone); // it succeeds with a client that does not follow the redirect
+    }
+    assertThat(attempts).containsExactly(listener.getLocalPort());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_failed_tls_handshake_is_retried(SpringClient client) throws Exception {
+    String service = client.service("tls");
+    byte[] handshakeFailure = {21, 3, 3, 0, 2, 2, 40}; // a fatal alert (RFC 8446, section 6)
+    try (ServerSocket listener = new ServerSocket(0, 50, LOOPBACK)) {
+      int refusing = Ports.free();
+      paceline()
+          .register(
+              instance(service, listener.getLocalPort()).meta(Map.of("secure", "true")).build());
+      beforeSending = chosen -> register(service, refusing);
+      FutureTask<?> call = inBackground(() -> client.post(service, "order 1"));
+      try (Socket connection = acceptRequest(listener)) {
+        connection.getOutputStream().write(handshakeFailure);
+        assertThatException().isThrownBy(call::get);
+      }
+      assertThat(attempts).containsExactly(listener.getLocalPort(), refusing);
+    }
+  }
+
+  @Test
+  void the_interceptors_after_the_load_balancer_run_for_each_attempt() {
+    registerAndAddEchoOnceChosen("intercepted", Ports.free());
+    RestClient client =
+        restClient()
+            .clone()
+            .requestInterceptor(
+                (request, body, next) ->
+                    next.execute(
+                        request, ("port " + request.getURI().getPort()).getBytes(US_ASCII)))
+            .build();
+    assertThat(client.post().uri("http://intercepted/").body("x").retrieve().body(String.class))
+        .isEqualTo("port " + echoPort());
   }
 
   @Test
@@ -294,7 +403,7 @@ class LoadBalancerTest {
     SimpleClientHttpRequestFactory impatient = new SimpleClientHttpRequestFactory();
     impatient.setReadTimeout(Duration.ofMillis(50));
     RestClient client = restClient().clone().requestFactory(impatient).build();
-    try (ServerSocket frozen = new ServerSocket(0, 1, LOOPBACK)) {
+    try (ServerSocket frozen = new ServerSocket(0, 50, LOOPBACK)) {
       registerAndAddEchoOnceChosen("frozen", frozen.getLocalPort());
 
       assertThatRuntimeException()
@@ -368,12 +477,32 @@ class LoadBalancerTest {
   }
 
   private static void register(String service, int port) {
-    paceline()
-        .register(
-            io.paceline.catalog.ServiceInstance.builder(service)
-                .id(service + "-" + port)
-                .port(port)
-                .build());
+    paceline().register(instance(service, port).build());
+  }
+
+  private static io.paceline.catalog.ServiceInstance.Builder instance(String service, int port) {
+    return io.paceline.catalog.ServiceInstance.builder(service).id(service + "-" + port).port(port);
+  }
+
+  private static FutureTask<?> inBackground(Runnable call) {
+    FutureTask<?> task = new FutureTask<>(call, null);
+    new Thread(task).start();
+    return task;
+  }
+
+  /** Returns the first connection that carries data, and so skips those of probes. */
+  private static Socket acceptRequest(ServerSocket listener) throws IOException {
+    while (true) {
+      Socket connection = listener.accept();
+      try {
+        if (connection.getInputStream().read(new byte[4096]) > 0) {
+          return connection;
+        }
+      } catch (SocketException reset) {
+        // a probe
+      }
+      connection.close();
+    }
   }
 
   private static Set<Integer> chosenPorts(String service) {
@@ -387,8 +516,8 @@ class LoadBalancerTest {
     return caller.getBean("balancedRestClient", RestClient.Builder.class);
   }
 
-  private static WebClient webClient() {
-    return caller.getBean("balancedWebClient", WebClient.Builder.class).build();
+  private static WebClient.Builder webClient() {
+    return caller.getBean("balancedWebClient", WebClient.Builder.class);
   }
 
   private static int echoPort() {

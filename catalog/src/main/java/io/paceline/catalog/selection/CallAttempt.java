@@ -2,10 +2,19 @@ package io.paceline.catalog.selection;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.HostProbe.Answer;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
+import io.paceline.concurrent.SharedThreads;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +27,43 @@ import org.jspecify.annotations.Nullable;
  *   attempt.end(call(attempt.entry()));
  * }
  * }</pre>
+ *
+ * <p>An attempt also keeps its call from waiting for a silent host, and from being executed twice.
+ * Before you pass the request to a client library, call one of three methods:
+ *
+ * <ul>
+ *   <li>{@link #watch}, if the client lets you run code after it has connected and before it writes
+ *   <li>{@link #handOver}, if it does not, but makes at most one connection for the request
+ *   <li>{@link #handOverWithoutRetry}, if it may follow a redirect or repeat the request
+ * </ul>
+ *
+ * <p>Pass any failure of the client to {@link #fail}, and then ask for a {@link #retry()}.
  */
 public final class CallAttempt implements AutoCloseable {
+  /*
+   * An attempt is either sent or given up, never both. markSent() and giveUp() race for this
+   * object's lock. If giveUp() wins, markSent() returns false and the client writes nothing. That is
+   * the proof which retry() requires, and it holds however late the first connection comes about.
+   *
+   * Time alone gives up no attempt, because a cold JVM can need a second for its first request. A
+   * watched attempt that is still unsent only triggers a probe of the host, and the probe decides.
+   */
+
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(50);
+
+  /** Exceptions can have a cycle of causes. */
+  private static final int CAUSES_MAX = 8;
+
   private final Chosen chosen;
   private final long number;
   private final @Nullable CallAttempt previous;
-  private final AtomicReference<@Nullable CallOutcome> outcome = new AtomicReference<>();
+  private final AtomicBoolean isReported = new AtomicBoolean();
+
+  // Guarded by this.
+  private boolean isSent;
+  private @Nullable CallOutcome outcome;
+  private @Nullable Consumer<? super ConnectException> abort; // null unless it is being watched
+  private @Nullable CompletableFuture<Void> nextLook;
 
   /**
    * @param number the position among the instance's attempts
@@ -40,10 +80,119 @@ public final class CallAttempt implements AutoCloseable {
     return chosen.entry();
   }
 
-  /** Reports the outcome. Only the first report counts. */
+  /**
+   * Watches the attempt until {@link #markSent} is called. The attempt is given up if its instance
+   * is withdrawn, or if its host is silent and there is another instance to try.
+   *
+   * @param onGivenUp makes the client stop waiting, and fail with the given exception. It runs at
+   *     most once, on a thread of Paceline
+   */
+  public synchronized void watch(Consumer<? super ConnectException> onGivenUp) {
+    requireNonNull(onGivenUp, "onGivenUp");
+    if (!isSent && outcome == null) {
+      stopWatching();
+      abort = onGivenUp;
+      lookLater();
+    }
+  }
+
+  /**
+   * Records that the client is about to write the request. From now on, the call is never retried.
+   *
+   * @return false if the attempt was given up. The request must then not be written
+   */
+  public synchronized boolean markSent() {
+    stopWatching();
+    isSent = outcome != CallOutcome.CONNECT_FAILURE;
+    return isSent;
+  }
+
+  /** Returns whether the attempt was {@linkplain #markSent marked as sent}. */
+  public synchronized boolean isSent() {
+    return isSent;
+  }
+
+  /**
+   * Prepares to pass the request to a client that cannot be watched. Unless the instance has
+   * responded within the last second, this probes its host, and blocks for one round trip or until
+   * the probe times out.
+   *
+   * @throws ConnectException if the attempt is given up, because the host is silent and there is
+   *     another instance to try
+   */
+  public void handOver() throws ConnectException {
+    stopWatching();
+    if (!chosen.host().wasHeardRecently() && chosen.host().probe() == Answer.NONE) {
+      giveUpIfReplaceable();
+    }
+    if (isGivenUp()) {
+      throw unreachable();
+    }
+  }
+
+  /**
+   * Prepares to pass the request to a client whose failure will not tell whether it was sent. This
+   * is the last chance to move the call, so it always probes the instance, and blocks meanwhile.
+   * Then it {@linkplain #markSent marks the attempt as sent}.
+   *
+   * @throws ConnectException if the attempt is given up, because the instance accepts no connection
+   *     and there is another one to try
+   */
+  public void handOverWithoutRetry() throws ConnectException {
+    stopWatching();
+    if (chosen.host().probe() != Answer.ACCEPTED) {
+      giveUpIfReplaceable();
+    }
+    if (!markSent()) {
+      throw unreachable();
+    }
+  }
+
+  /**
+   * Reports the outcome. Only the first report counts. A connect failure of an attempt that was
+   * marked as sent counts as {@link CallOutcome#NO_RESPONSE}.
+   */
   public void end(CallOutcome result) {
-    if (outcome.compareAndSet(null, requireNonNull(result, "result"))) {
-      chosen.chooser().onEnd(chosen, number, result);
+    requireNonNull(result, "result");
+    CallOutcome first;
+    synchronized (this) {
+      if (outcome != null) {
+        return;
+      }
+      stopWatching();
+      first = isSent && result == CallOutcome.CONNECT_FAILURE ? CallOutcome.NO_RESPONSE : result;
+      outcome = first;
+    }
+    if (first == CallOutcome.SUCCESS || first == CallOutcome.SERVER_ERROR) {
+      chosen.host().onHeard();
+    }
+    report(first);
+  }
+
+  /**
+   * Ends the attempt with a failure of the client, and decides whether the request was sent.
+   *
+   * <p>A watched attempt is unsent until it is marked, whatever the failure is. After {@link
+   * #handOver}, it is unsent only if the failure or one of its causes is a failed TLS handshake, or
+   * is {@linkplain CallOutcome#ofFailure a failure to connect} that a probe of the instance
+   * confirms. This method blocks for that probe.
+   */
+  public void fail(Throwable failure) {
+    synchronized (this) {
+      if (outcome != null) {
+        return;
+      }
+    }
+    IOException connectFailure = connectFailureIn(failure);
+    if (isWatched()) {
+      end(CallOutcome.CONNECT_FAILURE);
+    } else if (connectFailure == null) {
+      end(CallOutcome.NO_RESPONSE);
+    } else if (connectFailure instanceof SSLException
+        || (!isSent() && chosen.host().probe() != Answer.ACCEPTED)) {
+      end(CallOutcome.CONNECT_FAILURE);
+    } else {
+      end(CallOutcome.CANCELLED); // a second connection failed, perhaps to a redirect's target
     }
   }
 
@@ -56,9 +205,9 @@ public final class CallAttempt implements AutoCloseable {
   /**
    * Begins the call's next attempt, at an instance that it has not tried.
    *
-   * @return absent unless this attempt ended with a {@linkplain CallOutcome#CONNECT_FAILURE connect
-   *     failure}, such an instance exists, and the service's retry budget allows it: 10 retries a
-   *     second plus 20 % of the calls, over about 10 s
+   * @return absent unless this attempt was given up or ended with a {@linkplain
+   *     CallOutcome#CONNECT_FAILURE connect failure}, such an instance exists, and the service's
+   *     retry budget allows it: 10 retries a second plus 20 % of the calls, over about 10 s
    */
   public Optional<CallAttempt> retry() {
     return retry("");
@@ -66,9 +215,7 @@ public final class CallAttempt implements AutoCloseable {
 
   /** Like {@link #retry()}, for a request with a key; see {@link Strategy#rendezvousHash}. */
   public Optional<CallAttempt> retry(String key) {
-    return outcome.get() == CallOutcome.CONNECT_FAILURE
-        ? chosen.chooser().retry(this, key)
-        : Optional.empty();
+    return isGivenUp() ? chosen.chooser().retry(this, key) : Optional.empty();
   }
 
   /** Whether this attempt or an earlier one of the call went to the instance. */
@@ -80,5 +227,107 @@ public final class CallAttempt implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  private synchronized void lookLater() {
+    if (abort != null) {
+      nextLook = SharedThreads.completeAfter(WATCH_INTERVAL, new CompletableFuture<>(), null);
+      nextLook.thenRun(this::look);
+    }
+  }
+
+  private synchronized void stopWatching() {
+    abort = null;
+    if (nextLook != null) {
+      nextLook.complete(null); // cancels its timer, without the cost of an exception
+      nextLook = null;
+    }
+  }
+
+  /** Runs periodically while a watched attempt is unsent. It ends when the catalog is closed. */
+  private void look() {
+    if (!isWatched()) {
+      return;
+    }
+    Identity identity = Identity.of(entry());
+    Selection selection = chosen.chooser().selection();
+    if (selection.entries().stream().map(Identity::of).noneMatch(identity::equals)) {
+      abortIfWatched(selection.isEmpty() ? chosen.chooser().noInstance() : withdrawn());
+    } else if (chosen.host().isKnownToBeSilent() && reportAndFindReplacement()) {
+      abortIfWatched(unreachable());
+    }
+    lookLater();
+  }
+
+  private void abortIfWatched(ConnectException reason) {
+    Consumer<? super ConnectException> action;
+    synchronized (this) {
+      action = abort;
+      if (action == null) {
+        return;
+      }
+      giveUp();
+    }
+    report(CallOutcome.CANCELLED); // a silent host has been reported already
+    action.accept(reason);
+  }
+
+  /** The last instance keeps the call, because it may only have lost one packet. */
+  private void giveUpIfReplaceable() {
+    if (reportAndFindReplacement()) {
+      giveUp();
+    }
+  }
+
+  /** The report comes first: only the ejection makes the instances of another zone eligible. */
+  private boolean reportAndFindReplacement() {
+    report(CallOutcome.CONNECT_FAILURE);
+    return !chosen.chooser().selection().entries().stream().allMatch(this::hasTried);
+  }
+
+  private synchronized void giveUp() {
+    if (!isSent && outcome == null) {
+      stopWatching();
+      outcome = CallOutcome.CONNECT_FAILURE;
+    }
+  }
+
+  private synchronized boolean isWatched() {
+    return abort != null;
+  }
+
+  private synchronized boolean isGivenUp() {
+    return outcome == CallOutcome.CONNECT_FAILURE;
+  }
+
+  private void report(CallOutcome result) {
+    if (!isReported.getAndSet(true)) {
+      chosen.chooser().onEnd(chosen, number, result);
+    }
+  }
+
+  private ConnectException unreachable() {
+    return new ConnectException("could not connect to " + target());
+  }
+
+  private ConnectException withdrawn() {
+    return new ConnectException(target() + " was withdrawn before the call was sent");
+  }
+
+  private String target() {
+    ServiceEntry entry = entry();
+    return entry.instance().service() + " at " + HostAndPort.of(entry.address(), entry.port());
+  }
+
+  private static @Nullable IOException connectFailureIn(Throwable failure) {
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+      if (cause instanceof IOException e
+          && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE) {
+        return e;
+      }
+      cause = cause.getCause();
+    }
+    return null;
   }
 }

@@ -5,6 +5,8 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** How a {@link CallAttempt} ended, as far as that says something about the instance. */
 public enum CallOutcome {
@@ -37,15 +39,17 @@ public enum CallOutcome {
   /**
    * Returns the outcome of a call that failed with this exception. It is {@link #CONNECT_FAILURE}
    * if the exception says that no connection was made: a {@link ConnectException}, a {@link
-   * NoRouteToHostException}, an {@link UnknownHostException}, or the connect timeout of a socket or
-   * of the JDK's HTTP client. Otherwise the request may have been sent, and it is {@link
-   * #NO_RESPONSE}. The exception's causes are ignored.
+   * NoRouteToHostException}, an {@link UnknownHostException}, a failed TLS handshake, or the
+   * connect timeout of a socket or of the JDK's HTTP client. Otherwise the request may have been
+   * sent, and it is {@link #NO_RESPONSE}. The exception's causes are ignored.
    */
   public static CallOutcome ofFailure(IOException failure) {
     boolean isUnsent =
         failure instanceof ConnectException
             || failure instanceof NoRouteToHostException
             || failure instanceof UnknownHostException
+            || failure instanceof SSLHandshakeException
+            || failure instanceof SSLPeerUnverifiedException
             || isConnectTimeout(failure);
     return isUnsent ? CONNECT_FAILURE : NO_RESPONSE;
   }

@@ -14,11 +14,13 @@ public final class Chosen {
   private final ServiceChooser chooser;
   private final ServiceEntry entry;
   private final InstanceLoad load;
+  private final HostProbe host;
 
   Chosen(ServiceChooser chooser, ServiceEntry entry, InstanceLoad load) {
     this.chooser = chooser;
     this.entry = entry;
     this.load = load;
+    this.host = new HostProbe(entry, () -> chooser.probeTimeout(entry));
   }
 
   /** The instance. */
@@ -40,5 +42,9 @@ public final class Chosen {
 
   InstanceLoad load() {
     return load;
+  }
+
+  HostProbe host() {
+    return host;
   }
 }

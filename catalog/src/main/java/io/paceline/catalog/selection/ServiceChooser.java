@@ -84,11 +84,11 @@ public final class ServiceChooser {
   @FunctionalInterface
   public interface Call<T extends @Nullable Object> {
     /**
-     * Sends the request. If the exception {@linkplain CallOutcome#ofFailure says that no connection
-     * was made}, the request is sent to another instance. So make no second connection here, and do
-     * not follow redirects: their failure would repeat a request that has arrived. The same holds
-     * for a client that reconnects by itself, as OkHttp and {@code HttpURLConnection} do by
-     * default.
+     * Sends the request. It is sent to another instance if the exception {@linkplain
+     * CallAttempt#fail shows that no connection was made}. So make no second connection here, and
+     * do not follow redirects: if the instance stops at that moment, or the second TLS handshake
+     * fails, a request that has arrived would be repeated. The same holds for a client that
+     * reconnects by itself, as OkHttp and {@code HttpURLConnection} do by default.
      */
     T send(ServiceEntry instance) throws IOException, InterruptedException;
   }
@@ -200,6 +200,10 @@ public final class ServiceChooser {
    * {@linkplain CallAttempt#retry() retried} at another instance. A request that may have arrived
    * is never sent again. An interrupt or an unchecked exception ejects nothing.
    *
+   * <p>A call does not wait for a silent host. Unless the instance has responded within the last
+   * second, this method first opens a TCP connection to it. If that gets no answer within 250 ms,
+   * the call goes to another instance.
+   *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
    * to a second. It sets no other time limit, so give the call a timeout.
    *
@@ -229,6 +233,7 @@ public final class ServiceChooser {
     while (true) {
       try (CallAttempt attempt = next) {
         try {
+          attempt.handOver();
           T response = call.send(attempt.entry());
           attempt.end(outcome.apply(response));
           return response;
@@ -236,7 +241,7 @@ public final class ServiceChooser {
           if (Thread.currentThread().isInterrupted()) {
             throw e;
           }
-          attempt.end(CallOutcome.ofFailure(e));
+          attempt.fail(e);
           next = attempt.retry().orElseThrow(() -> e);
         }
       }
@@ -336,6 +341,15 @@ public final class ServiceChooser {
   public boolean isEjected(ServiceEntry entry) {
     Observed observed = state().observed;
     return observed.loads.containsKey(Identity.of(entry)) && observed.isEjected(entry);
+  }
+
+  /**
+   * How long a host may take to accept a connection before it counts as silent. The local value is
+   * the Connection Attempt Delay of RFC 8305. A linked datacenter may be on another continent.
+   */
+  Duration probeTimeout(ServiceEntry entry) {
+    boolean isRemote = catalog.snapshot().remote(entry.node().datacenter()).isPresent();
+    return Duration.ofMillis(isRemote ? 1_000 : 250);
   }
 
   CallAttempt begin(Chosen chosen) {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -347,6 +348,7 @@ class ServiceChooserTest {
         new ConnectException(),
         new NoRouteToHostException(),
         new UnknownHostException(),
+        new SSLHandshakeException("unknown certificate"),
         new SocketTimeoutException("Connect timed out"));
   }
 
@@ -354,7 +356,7 @@ class ServiceChooserTest {
   @MethodSource("failuresToConnect")
   void a_call_that_cannot_connect_ejects_the_instance_and_goes_to_another(IOException failure)
       throws Exception {
-    ServiceChooser chooser = chooserOf("a", "b");
+    ServiceChooser chooser = refusing("a", "b");
     List<ServiceEntry> tried = new ArrayList<>();
     ServiceEntry responder =
         chooser.call(
@@ -371,26 +373,25 @@ class ServiceChooserTest {
 
   static List<IOException> failuresAfterSending() {
     return List.of(
-        new SocketTimeoutException("Read timed out"),
-        new IOException("the redirect failed", new ConnectException()));
+        new SocketTimeoutException("Read timed out"), new IOException("connection reset"));
   }
 
   @ParameterizedTest
   @MethodSource("failuresAfterSending")
   void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_repeated(IOException failure) {
-    ServiceChooser chooser = chooserOf("a", "b");
+    ServiceChooser chooser = refusing("a", "b");
     assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(chooser::isEjected);
   }
 
   @Test
   void a_call_fails_with_its_last_failure_when_no_instance_accepts() {
-    assertThat(nodes(attemptsOf(chooserOf("a", "b"), new ConnectException())))
+    assertThat(nodes(attemptsOf(refusing("a", "b"), new ConnectException())))
         .containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
   void an_interrupted_call_ejects_nothing_and_is_not_repeated() {
-    ServiceChooser chooser = chooserOf("a", "b");
+    ServiceChooser chooser = refusing("a", "b");
     Thread.currentThread().interrupt();
     try {
       assertThat(attemptsOf(chooser, new ConnectException()))
@@ -399,6 +400,14 @@ class ServiceChooserTest {
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
+  }
+
+  /** A call probes its instance, so these have an address that answers at once. */
+  private ServiceChooser refusing(String... nodes) {
+    for (String node : nodes) {
+      catalog.put(on(node, instance -> instance.address("127.0.0.1").port(0)));
+    }
+    return chooser().build();
   }
 
   /** Makes a call that always fails, and returns the instances that it tried. */
@@ -415,13 +424,13 @@ class ServiceChooserTest {
 
   @Test
   void a_call_returns_a_server_error_and_counts_it() throws Exception {
-    ServiceChooser chooser = chooserOf("a");
+    ServiceChooser chooser = refusing("a");
     for (int i = 0; i < 5; i++) {
-      assertThat(chooser.isEjected(on("a"))).isFalse();
+      assertThat(chooser.isEjected(chooser.selection().entries().get(0))).isFalse();
       int status = chooser.call(instance -> 503, CallOutcome::ofHttpStatus);
       assertThat(status).isEqualTo(503);
     }
-    assertThat(chooser.isEjected(on("a"))).isTrue();
+    assertThat(chooser.isEjected(chooser.selection().entries().get(0))).isTrue();
   }
 
   @Test

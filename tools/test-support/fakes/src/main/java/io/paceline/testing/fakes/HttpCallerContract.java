@@ -64,8 +64,13 @@ public abstract class HttpCallerContract {
     ServiceChooser.Builder builder =
         ServiceChooser.builder(catalog.front(), service).clock(InstantSource.fixed(Instant.now()));
     if (!isBalanced) {
+      // Without spill-over, an ejection moves all calls to the next node and none further.
       builder
-          .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
+          .policy(
+              SelectionPolicy.builder()
+                  .locality(Locality.SHORTEST_ROUND_TRIP)
+                  .spillBelowPercent(0)
+                  .build())
           .roundTrips(node -> node.charAt(0));
     }
     return builder.build();
@@ -175,6 +180,37 @@ public abstract class HttpCallerContract {
     assertThat(call(ORDERS)).isEqualTo("b");
     assertThat(b.received().get(0).body()).isEqualTo("order");
     assertThat(catalog.probed()).containsExactly("a");
+  }
+
+  @Test
+  final void a_call_does_not_wait_for_a_silent_host() throws Exception {
+    try (SilentHost silent = new SilentHost()) {
+      catalog.put("a", orders().port(silent.port()).build());
+      instance("b");
+      assertThat(call(ORDERS)).isEqualTo("b");
+      assertThat(catalog.probed()).containsExactly("a");
+    }
+  }
+
+  @Test
+  final void a_call_waits_for_the_last_host_until_its_instance_is_withdrawn() throws Exception {
+    try (SilentHost silent = new SilentHost()) {
+      ServiceInstance last = orders().node("a").port(silent.port()).build();
+      catalog.put("a", last);
+      Future<String> call = post(ORDERS, "order", PATIENCE);
+      until(() -> catalog.probed().contains("a"));
+      catalog.remove(last);
+      assertThatThrownBy(call::get).hasCauseInstanceOf(NoInstanceException.class);
+    }
+  }
+
+  @Test
+  final void the_last_instance_gets_no_call_after_it_is_withdrawn() throws Exception {
+    ScriptedHttpServer a = instance("a");
+    call(ORDERS);
+    catalog.remove(orders().node("a").build());
+    assertFailsBecause(Reason.ABSENT, "no service orders");
+    assertThat(a.received()).hasSize(1);
   }
 
   @Test

@@ -9,8 +9,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.net.ServerSocketFactory;
@@ -28,6 +30,7 @@ public final class ScriptedHttpServer implements AutoCloseable {
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
   private final List<Thread> readers = new CopyOnWriteArrayList<>();
   private final List<Received> received = new ArrayList<>();
+  private final Set<Socket> used = new HashSet<>();
   private volatile Function<Received, String> script;
 
   /** Listens on a free port of the address. */
@@ -54,9 +57,9 @@ public final class ScriptedHttpServer implements AutoCloseable {
     return List.copyOf(received);
   }
 
-  /** How many connections it has accepted. */
-  public int accepted() {
-    return connections.size();
+  /** How many connections have carried a request. A caller's probe of the host carries none. */
+  public synchronized int accepted() {
+    return used.size();
   }
 
   /** How many connections are open. */
@@ -128,6 +131,7 @@ public final class ScriptedHttpServer implements AutoCloseable {
 
   private synchronized void handle(Received request, Socket socket) throws IOException {
     received.add(request);
+    used.add(socket);
     socket.getOutputStream().write(script.apply(request).getBytes(US_ASCII));
   }
 

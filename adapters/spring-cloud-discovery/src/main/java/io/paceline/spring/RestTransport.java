@@ -1,0 +1,164 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.httpclient.attempt.AttemptHttpClient;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.Field;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterceptor;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.BufferingClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.support.HttpRequestWrapper;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Sends one attempt of {@code RestClient} or {@code RestTemplate} with the application's client.
+ */
+final class RestTransport implements ClientHttpRequestExecution {
+  /*
+   * An interceptor cannot see when a request is written, and Spring has no API that leads from it
+   * to the transport. So this class reads the request factory from a private field of the
+   * intercepted request, and takes the place of the last step of Spring's chain. It changes only
+   * objects that belong to this one request. If a field is missing, as it may be in a later Spring,
+   * the attempt runs through Spring's own chain. It is then retried in fewer cases, never in more.
+   */
+
+  private final ClientHttpRequestFactory factory;
+  private final CallAttempt attempt;
+
+  private RestTransport(ClientHttpRequestFactory factory, CallAttempt attempt) {
+    this.factory = factory;
+    this.attempt = attempt;
+  }
+
+  /**
+   * Returns the rest of the chain after the load balancer's interceptor, for one attempt.
+   *
+   * @param springs the rest of the chain as Spring has built it
+   */
+  static ClientHttpRequestExecution of(
+      HttpRequest intercepted, ClientHttpRequestExecution springs, CallAttempt attempt) {
+    HttpRequest original = intercepted;
+    while (original instanceof HttpRequestWrapper wrapper) {
+      original = wrapper.getRequest();
+    }
+    List<?> interceptors = read(original, List.class).map(it -> (List<?>) it).orElse(List.of());
+    Optional<ClientHttpRequestFactory> factory = factoryOf(original);
+    if (factory.isPresent()) {
+      ClientHttpRequestExecution chain = new RestTransport(factory.get(), attempt);
+      for (int i = interceptors.size() - 1; i >= 0; i--) {
+        if (!(interceptors.get(i) instanceof ClientHttpRequestInterceptor interceptor)) {
+          break;
+        }
+        if (interceptor instanceof BlockingLoadBalancerInterceptor
+            || interceptor instanceof DeferringLoadBalancerInterceptor) {
+          return chain;
+        }
+        ClientHttpRequestExecution later = chain;
+        chain = (request, body) -> interceptor.intercept(request, body, later);
+      }
+    }
+    return (request, body) -> {
+      HttpAttempts.handOver(attempt, request.getMethod().name(), /* isProvable= */ false);
+      return springs.execute(request, body);
+    };
+  }
+
+  /** Since Spring 7, a predicate of the request says whether its response is buffered. */
+  @SuppressWarnings("unchecked") // the type of Spring's field
+  private static Optional<ClientHttpRequestFactory> factoryOf(HttpRequest request) {
+    boolean isBuffered =
+        read(request, BiPredicate.class)
+            .filter(
+                it ->
+                    ((BiPredicate<URI, HttpMethod>) it).test(request.getURI(), request.getMethod()))
+            .isPresent();
+    return read(request, ClientHttpRequestFactory.class)
+        .map(factory -> isBuffered ? new BufferingClientHttpRequestFactory(factory) : factory);
+  }
+
+  @Override
+  public ClientHttpResponse execute(HttpRequest request, byte[] body) throws IOException {
+    ClientHttpRequest sent = factory.createRequest(request.getURI(), request.getMethod());
+    request.getHeaders().forEach((name, values) -> sent.getHeaders().addAll(name, values));
+    sent.getAttributes().putAll(request.getAttributes());
+    boolean isBodyWatched = false;
+    if (body.length > 0) {
+      if (sent.getHeaders().getContentLength() >= 0) {
+        sent.getHeaders().setContentLength(body.length); // an interceptor may have replaced it
+      }
+      if (sent instanceof StreamingHttpOutputMessage streaming) {
+        streaming.setBody(new MarkingBody(body));
+        isBodyWatched = true;
+      } else {
+        sent.getBody().write(body);
+      }
+    }
+    if (!watchJdkClient(sent)) {
+      read(sent, HttpURLConnection.class)
+          .filter(connection -> connection.getConnectTimeout() == 0)
+          .ifPresent(it -> it.setConnectTimeout((int) HttpAttempts.CONNECT_TIMEOUT.toMillis()));
+      HttpAttempts.handOver(attempt, request.getMethod().name(), isBodyWatched);
+    }
+    return sent.execute();
+  }
+
+  /** Returns false if the request does not use the JDK's client. */
+  private boolean watchJdkClient(ClientHttpRequest request) {
+    Field field = accessibleField(request, HttpClient.class).orElse(null);
+    if (field == null || !(ReflectionUtils.getField(field, request) instanceof HttpClient client)) {
+      return false;
+    }
+    try {
+      field.set(request, new AttemptHttpClient(client, attempt));
+      return true;
+    } catch (IllegalAccessException e) {
+      return false; // the JVM forbids changing a final field
+    }
+  }
+
+  private static <T> Optional<T> read(Object owner, Class<T> type) {
+    return accessibleField(owner, type).map(it -> type.cast(ReflectionUtils.getField(it, owner)));
+  }
+
+  private static Optional<Field> accessibleField(Object owner, Class<?> type) {
+    return Optional.ofNullable(ReflectionUtils.findField(owner.getClass(), null, type))
+        .filter(Field::trySetAccessible);
+  }
+
+  /** A transport reads a body only after it has connected, and before it follows a redirect. */
+  private final class MarkingBody implements StreamingHttpOutputMessage.Body {
+    private final byte[] bytes;
+
+    MarkingBody(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      if (!attempt.markSent()) {
+        throw new IOException("the attempt was given up");
+      }
+      out.write(bytes);
+    }
+
+    @Override
+    public boolean repeatable() {
+      return true;
+    }
+  }
+}

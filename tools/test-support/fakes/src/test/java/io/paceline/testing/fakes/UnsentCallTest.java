@@ -1,0 +1,126 @@
+package io.paceline.testing.fakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.ServiceChooser;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An attempt is sent or given up, never both. The first attempt goes to the zone of node a. */
+@Timeout(60)
+class UnsentCallTest {
+  private final FakeSource catalog = new FakeSource();
+  private final ServiceChooser chooser =
+      ServiceChooser.builder(catalog.front(), "orders")
+          .zone("a")
+          .clock(InstantSource.fixed(Instant.now()))
+          .build();
+  private final ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final SilentHost silent = new SilentHost();
+  private final CompletableFuture<ConnectException> givenUp = new CompletableFuture<>();
+
+  UnsentCallTest() throws IOException {}
+
+  @AfterEach
+  void close() throws IOException {
+    open.close();
+    silent.close();
+  }
+
+  @Test
+  void an_attempt_that_was_given_up_for_a_silent_host_can_no_longer_be_sent() throws Exception {
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+    CallAttempt attempt = begin();
+    attempt.watch(givenUp::complete);
+
+    assertThat(givenUp.get())
+        .hasMessage("could not connect to orders at 127.0.0.1:" + silent.port());
+    assertThat(attempt.markSent()).isFalse();
+    assertThat(attempt.retry().orElseThrow().entry().node().name()).isEqualTo("b");
+    assertThat(catalog.probed()).containsExactly("a");
+  }
+
+  @Test
+  void a_slow_client_keeps_its_instance_until_that_is_withdrawn() throws Exception {
+    ServiceInstance a = register("a", open.getLocalPort());
+    register("b", open.getLocalPort());
+    CallAttempt attempt = begin();
+    attempt.watch(givenUp::complete);
+    open.accept().close(); // the probe
+
+    catalog.remove(a);
+    assertThat(givenUp.get()).hasMessageContaining("withdrawn");
+    assertThat(attempt.retry()).isPresent();
+    assertThat(catalog.probed()).isEmpty();
+  }
+
+  @Test
+  void an_attempt_that_was_sent_is_never_retried() {
+    register("a", 0);
+    register("b", open.getLocalPort());
+    CallAttempt attempt = begin();
+    assertThat(attempt.markSent()).isTrue();
+    attempt.end(CallOutcome.CONNECT_FAILURE);
+    assertThat(attempt.retry()).isEmpty();
+  }
+
+  @Test
+  void the_last_instance_keeps_its_call_and_a_later_failure_is_not_retried() throws Exception {
+    register("a", silent.port());
+    CallAttempt attempt = begin();
+    attempt.handOver();
+    assertThat(catalog.probed()).containsExactly("a");
+
+    register("b", open.getLocalPort());
+    attempt.fail(new IOException("connection reset"));
+    assertThat(attempt.retry()).isEmpty();
+  }
+
+  @Test
+  void a_function_is_not_run_for_a_silent_host() throws Exception {
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+    assertThat(chooser.<String>call(instance -> instance.node().name())).isEqualTo("b");
+  }
+
+  @Test
+  void a_connect_failure_is_not_retried_if_the_instance_accepts_connections() {
+    register("a", open.getLocalPort());
+    register("b", open.getLocalPort());
+    List<ServiceEntry> tried = new ArrayList<>();
+    ServiceChooser.Call<String> redirected =
+        instance -> {
+          tried.add(instance);
+          throw new ConnectException("the target of a redirect refused");
+        };
+    assertThatThrownBy(() -> chooser.call(redirected)).isInstanceOf(ConnectException.class);
+    assertThat(tried).hasSize(1).noneMatch(chooser::isEjected);
+  }
+
+  private CallAttempt begin() {
+    return chooser.choose().orElseThrow().begin();
+  }
+
+  private ServiceInstance register(String node, int port) {
+    ServiceInstance instance =
+        ServiceInstance.builder("orders").node(node).zone(node).port(port).build();
+    catalog.put(node, instance);
+    return instance;
+  }
+}
