@@ -20,6 +20,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
+import io.paceline.wiring.BackgroundNameStore;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.StoredNames;
 import java.time.Duration;
@@ -118,7 +119,8 @@ public final class ConsulIntegration {
     ServiceNameStore names =
         gossip
             .dataDirectory()
-            .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
+            .map(data -> new StoredNames(data.resolve("consul-services")))
+            .<ServiceNameStore>map(file -> parts.add(new BackgroundNameStore(file)))
             .orElse(ServiceNameStore.NONE);
     return MergedSource.start(members, consul, config.shared(), cluster, names);
   }

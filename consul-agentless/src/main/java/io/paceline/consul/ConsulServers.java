@@ -37,14 +37,17 @@ public final class ConsulServers implements AutoCloseable {
    * from memory. It runs until these servers are closed, so call this method once and keep the
    * result.
    *
-   * <p>The catalog follows the services that are configured, watched or recently looked up, with a
-   * query and a thread each. Any other service is unknown: its first lookup starts following it,
-   * and {@link ServiceCatalog#load} waits for the response. While no server with a leader is
-   * reachable, the catalog shows the last known state as stale.
+   * <p>The catalog follows the services that are configured, watched or recently looked up. Any
+   * other service is unknown: its first lookup starts following it, and {@link ServiceCatalog#load}
+   * waits for the response. While no server with a leader is reachable, the catalog shows the last
+   * known state as stale. With more than 64 services in use, those that have been quiet for longest
+   * are polled, so that their next change may take about 10 s to arrive.
    *
    * <p>The lists of services and nodes are unknown unless the catalog follows everything. It does
-   * that for {@link ServiceCatalog#watchAll} and {@code followAll}, and while more than 64 services
-   * are in use. A server then sends the whole catalog after every change.
+   * that for {@link ServiceCatalog#watchAll} and {@code followAll}. A server then sends the whole
+   * catalog after every change.
+   *
+   * <p>An instance of a Paceline process is shown as critical once its session has ended.
    *
    * <p>The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded and the
    * configured services have arrived.

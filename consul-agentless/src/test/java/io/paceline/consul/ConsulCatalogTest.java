@@ -108,18 +108,7 @@ final class ConsulCatalogTest {
   }
 
   @Test
-  void service_is_followed_once_however_many_ask() throws Exception {
-    for (int i = 0; i < 20; i++) {
-      fetch();
-      catalog.lookup("WEB");
-    }
-    assertThat(Thread.getAllStackTraces().keySet())
-        .filteredOn(thread -> thread.getName().equals("paceline-consul-watch-web"))
-        .hasSize(1);
-  }
-
-  @Test
-  void closed_watch_leaves_no_thread_and_no_connection() throws Exception {
+  void closed_watch_leaves_no_connection() throws Exception {
     catalog.close();
     server.script( // answers only probes, and closes their connections
         (request, out) ->
@@ -132,11 +121,6 @@ final class ConsulCatalogTest {
     watch.close();
     // Sooner than an idle connection would be closed.
     await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
-    await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals("paceline-consul-watch-other")));
     other.close();
   }
 

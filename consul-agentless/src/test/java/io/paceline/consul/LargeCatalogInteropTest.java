@@ -75,12 +75,6 @@ final class LargeCatalogInteropTest {
     return ConsulServers.of(ConsulConfig.of(consul.address().toString()));
   }
 
-  private static long followerThreads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith("paceline-consul-watch"))
-        .count();
-  }
-
   /** Waits until the catalog shows what Consul's health endpoint shows after the change. */
   private static void change(CatalogFront catalog, String what, String service, String operation)
       throws Exception {
@@ -113,23 +107,27 @@ final class LargeCatalogInteropTest {
 
       assertThat(catalog.lookup("s0")).isSameAs(untouched);
       assertThat(servers.requests()).as("about one for each change").isLessThan(20);
-      assertThat(followerThreads()).isOne();
     }
   }
 
   @Test
-  void many_lookups_switch_to_one_query() throws Exception {
+  void five_hundred_services_in_use_need_neither_their_own_connections_nor_the_whole_catalog()
+      throws Exception {
     try (ConsulServers servers = servers();
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
-      IntStream.range(0, 300).forEach(i -> catalog.lookup("s" + i));
-      for (int i = 0; i < 300; i++) {
+      IntStream.range(0, 500).forEach(i -> catalog.lookup("s" + i));
+      for (int i = 0; i < 500; i++) {
         assertThat(current(catalog, "s" + i).entries()).hasSize(1);
       }
-      await().atMost(WITHIN_ONE_QUERY).until(() -> followerThreads() == 1);
       watch.close();
       assertThat(catalog.lookup("s1").entries()).hasSize(1);
-      change(catalog, "port after the switch", "s1", SERVICE.formatted("set", 1, 1, 82));
+      for (int i = 1; i < 500; i += 166) {
+        change(catalog, "port among 500", "s" + i, SERVICE.formatted("set", i % NODES, i, 82));
+      }
+      assertThat(catalog.snapshot().freshness().isUnknown())
+          .as("the lists are not loaded")
+          .isTrue();
     }
   }
 }

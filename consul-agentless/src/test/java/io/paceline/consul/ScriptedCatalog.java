@@ -23,20 +23,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The read endpoints of one Consul server, with blocking queries, and with the faults that need a
- * cluster or a proxy to occur on a real one. Each service has one instance.
+ * The read endpoints of one Consul server, with blocking queries. Each service has one instance.
  */
 final class ScriptedCatalog implements AutoCloseable {
   enum Fault {
     NONE,
     /** Responds with 500. */
-    FAILING,
-    /** Accepts requests and never responds. */
-    FROZEN,
-    /** Has no leader. Blocking queries stay silent. */
-    ISOLATED,
-    /** A proxy responds with 503 in its place. */
-    BEHIND_PROXY
+    FAILING
   }
 
   private record Instance(String node, int port) {}
@@ -119,25 +112,20 @@ final class ScriptedCatalog implements AutoCloseable {
     if (fault == Fault.FAILING) {
       return ScriptedServer.write(out, 500, "No cluster leader");
     }
-    if (fault == Fault.BEHIND_PROXY) {
-      return ScriptedServer.write(out, 503, "No server is available to handle this request.");
-    }
     boolean filtered = service.isEmpty() ? !denied.isEmpty() : denied.contains(service);
     return ScriptedServer.write(
         out,
         200,
         body(path, service),
         "X-Consul-Index: " + index(service),
-        "X-Consul-KnownLeader: " + (fault != Fault.ISOLATED),
-        "X-Consul-LastContact: " + (fault == Fault.ISOLATED ? 40_000 : 0),
+        "X-Consul-KnownLeader: true",
+        "X-Consul-LastContact: 0",
         "X-Consul-Results-Filtered-By-ACLs: " + filtered);
   }
 
   private void block(String service, long known) throws IOException {
     try {
-      while (!closed
-          && (fault == Fault.FROZEN
-              || (index(service) <= known && (fault == Fault.NONE || fault == Fault.ISOLATED)))) {
+      while (!closed && index(service) <= known && fault == Fault.NONE) {
         wait();
       }
     } catch (InterruptedException e) {

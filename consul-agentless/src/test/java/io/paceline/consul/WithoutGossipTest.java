@@ -16,7 +16,7 @@ import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** An application that has neither gossip-core nor Netty. */
+/** An application that does not have gossip-core. */
 final class WithoutGossipTest {
   private final ClassLoader loader = new WithoutGossip();
 

@@ -142,9 +142,24 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     return load(service, Scope.EVERYWHERE);
   }
 
-  /** Loads a service, or {@link CatalogSource#ALL}, from the given datacenters. */
+  /** Loads a service from the given datacenters. */
   public CompletableFuture<Void> load(String service, Scope scope) {
     requireOpen();
+    return isService(service) ? await(service, scope) : Futures.DONE;
+  }
+
+  /** Loads all services and nodes of the given datacenters. */
+  public CompletableFuture<Void> loadAll(Scope scope) {
+    requireOpen();
+    return await(ALL, scope);
+  }
+
+  /** Clients choose the names, and none of them may make the sources load everything. */
+  private static boolean isService(String name) {
+    return !name.equals(ALL);
+  }
+
+  private CompletableFuture<Void> await(String service, Scope scope) {
     return request(service, scope) ? waits.await(service, scope) : Futures.DONE;
   }
 
@@ -165,8 +180,17 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     return !closed && request(service, scope);
   }
 
-  /** Keeps a service, or {@link CatalogSource#ALL}, loaded until the subscription is closed. */
+  /** Keeps a service loaded until the subscription is closed. */
   public Subscription retain(String service, Scope scope) {
+    return isService(service) ? keep(service, scope) : () -> {};
+  }
+
+  /** Keeps all services and nodes loaded until the subscription is closed. */
+  public Subscription retainAll(Scope scope) {
+    return keep(ALL, scope);
+  }
+
+  private Subscription keep(String service, Scope scope) {
     return switch (scope) {
       case LOCAL -> source.retain(service);
       case LINKED -> remotes.retain(service);
@@ -196,7 +220,9 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   public CatalogSnapshot snapshotFor(String service) {
     requireOpen();
-    request(service, Scope.EVERYWHERE);
+    if (isService(service)) {
+      request(service, Scope.EVERYWHERE);
+    }
     return snapshot();
   }
 
@@ -226,7 +252,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watchLoaded(listener, executor).and(retain(ALL, Scope.LOCAL));
+    return watchLoaded(listener, executor).and(retainAll(Scope.LOCAL));
   }
 
   /**

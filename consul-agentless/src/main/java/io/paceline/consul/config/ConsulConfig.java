@@ -33,7 +33,7 @@ public abstract class ConsulConfig {
         .token(ConsulToken.NONE)
         .connectTimeout(Duration.ofSeconds(2))
         .requestTimeout(Duration.ofSeconds(10))
-        .blockingQueryWait(Duration.ofSeconds(55))
+        .blockingQueryWait(Duration.ofMinutes(5))
         .bodyBytesMax(32 << 20);
   }
 
@@ -119,8 +119,8 @@ public abstract class ConsulConfig {
     public abstract Builder requestTimeout(Duration value);
 
     /**
-     * How long a server holds a blocking query (Consul: {@code wait}), at most 10 min. Proxies
-     * often time out at 60 s. Default: 55 s.
+     * How long a server holds a blocking query (Consul: {@code wait}), at most 10 min. A catalog
+     * shortens it by itself if a proxy ends requests earlier. Default: 5 min, as in Consul.
      */
     public abstract Builder blockingQueryWait(Duration value);
 

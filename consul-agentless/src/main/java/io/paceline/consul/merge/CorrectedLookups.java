@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Omits outdated copies from the results of prepared queries, as from the catalog (ADR 109). The
+ * Omits outdated copies from the results of prepared queries, as from the catalog (ADR 125). The
  * other lookups are passed on: they ask for a node, or for a datacenter that gossip does not know.
  */
-public final class CorrectedLookups implements ForwardedLookups {
+final class CorrectedLookups implements ForwardedLookups {
   private final ForwardedLookups consul;
   private final Supplier<MemberCopies> latest;
 
-  public CorrectedLookups(ForwardedLookups consul, Supplier<MemberCopies> latest) {
+  CorrectedLookups(ForwardedLookups consul, Supplier<MemberCopies> latest) {
     this.consul = consul;
     this.latest = latest;
   }

@@ -1,5 +1,6 @@
 package io.paceline.consul.merge;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.cluster.ClusterMember;
 import java.util.Map;
@@ -29,13 +30,21 @@ public record InstanceIdentity(Optional<String> member, String key) {
   public static InstanceIdentity ofConsul(
       ServiceEntry entry, String cluster, Predicate<String> inPool) {
     String node = entry.node().name();
-    Map<String, String> meta = entry.node().meta();
-    if ("paceline".equals(meta.get("agentless")) && cluster.equals(meta.get("gossip"))) {
-      return ofMember(meta.getOrDefault("member", ""), entry);
+    Optional<String> registrant = registrant(entry.node(), cluster);
+    if (registrant.isPresent()) {
+      return ofMember(registrant.get(), entry);
     }
     return inPool.test(node)
         ? ofMember(node, entry)
         : new InstanceIdentity(Optional.empty(), "consul:" + node + ":" + entry.instance().id());
+  }
+
+  /** Returns the member of this cluster that has registered a node in Consul. */
+  static Optional<String> registrant(NodeEntry node, String cluster) {
+    Map<String, String> meta = node.meta();
+    return "paceline".equals(meta.get("agentless")) && cluster.equals(meta.get("gossip"))
+        ? Optional.of(meta.getOrDefault("member", ""))
+        : Optional.empty();
   }
 
   private static InstanceIdentity ofMember(String member, ServiceEntry entry) {

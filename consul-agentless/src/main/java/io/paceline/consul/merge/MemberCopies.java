@@ -1,7 +1,6 @@
 package io.paceline.consul.merge;
 
 import static java.util.function.Function.identity;
-import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -23,41 +22,55 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
- * (ADR 109). A copy is behind for as long as its owner cannot write to Consul. Gossip only
+ * (ADR 125). A copy is behind for as long as its owner cannot write to Consul. Gossip only
  * withdraws instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
  */
-public final class MemberCopies {
+final class MemberCopies {
   /** No denial: the query might have failed over if Consul had known. */
   private static final Freshness ALL_ENDED =
       Cause.NOT_WRITTEN.unknown(
           "the prepared query has selected only instances that gossip contradicts");
 
   private final CatalogSnapshot gossip;
-  private final Map<String, ClusterMember> members;
+  private final Function<String, Optional<ClusterMember>> members;
   private final String cluster;
-  private final FormerAddresses moves;
+  private final MemberHistory history;
 
   /**
    * @param cluster identifies this cluster's records in Consul
    */
-  public MemberCopies(
-      CatalogSnapshot gossip, List<ClusterMember> members, String cluster, FormerAddresses moves) {
+  MemberCopies(
+      CatalogSnapshot gossip,
+      Function<String, Optional<ClusterMember>> members,
+      String cluster,
+      MemberHistory history) {
     this.gossip = gossip;
-    this.members = members.stream().collect(toMap(ClusterMember::name, identity()));
+    this.members = members;
     this.cluster = cluster;
-    this.moves = moves;
+    this.history = history;
   }
 
   /** Returns the identity of an entry of Consul's catalog. */
-  public InstanceIdentity identityOf(ServiceEntry copy) {
+  InstanceIdentity identityOf(ServiceEntry copy) {
     return InstanceIdentity.ofConsul(
         copy, cluster, name -> isMember(name, InstanceIdentity::isOfPool));
+  }
+
+  /** Returns the members whose state may matter for the comparison of these two views. */
+  Set<String> owners(ServiceView originals, ServiceView copies) {
+    Set<String> owners = new HashSet<>();
+    originals.entries().forEach(original -> owners.add(original.node().name()));
+    for (ServiceEntry copy : copies.entries()) { // a member of Consul's pool has its node's name
+      owners.add(InstanceIdentity.registrant(copy.node(), cluster).orElse(copy.node().name()));
+    }
+    return owners;
   }
 
   /**
@@ -67,7 +80,7 @@ public final class MemberCopies {
    *
    * @return the same view if no copy is outdated
    */
-  public ServiceView corrected(ServiceView copies) {
+  ServiceView corrected(ServiceView copies) {
     if (copies.isEmpty()) {
       return copies;
     }
@@ -104,7 +117,7 @@ public final class MemberCopies {
    *
    * @param copies already {@linkplain #corrected(ServiceView) corrected}
    */
-  public Set<String> unwritten(ServiceView copies) {
+  Set<String> unwritten(ServiceView copies) {
     List<ServiceEntry> originals =
         gossip.service(copies.service()).select(this::isRegisteredAndHealthy);
     if (originals.isEmpty()) {
@@ -142,7 +155,7 @@ public final class MemberCopies {
    * Accepts the entries of this service in Consul that gossip knows to take no calls. A copy that
    * drains like its original is not outdated.
    */
-  public Predicate<ServiceEntry> outdated(String service) {
+  Predicate<ServiceEntry> outdated(String service) {
     Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
     return gossip.service(service).freshness().isCurrent()
         ? ownerIsGone.or(withdrawn(service))
@@ -162,7 +175,7 @@ public final class MemberCopies {
       String owner = identity.member().orElse("");
       Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
       return gossip.node(owner).isPresent()
-          && isMember(owner, MemberCopies::registers)
+          && (isMember(owner, MemberCopies::registers) || history.hasRegistered(owner))
           && (hasMovedOwner(copy) || !matching.contains(identity.key()));
     };
   }
@@ -177,13 +190,13 @@ public final class MemberCopies {
   /**
    * Whether no copy takes calls, although a member that registers in Consul has such an instance.
    */
-  public boolean lackWhatMembersHave(ServiceView copies) {
+  boolean lackWhatMembersHave(ServiceView copies) {
     return copies.entries().stream().noneMatch(MemberCopies::takesCalls)
         && areExpected(copies.service());
   }
 
   /** Whether a member has a healthy instance of this service, and registers it in Consul. */
-  public boolean areExpected(String service) {
+  boolean areExpected(String service) {
     return gossip.service(service).entries().stream()
         .anyMatch(entry -> takesCalls(entry) && isRegisteredAndHealthy(entry));
   }
@@ -197,9 +210,9 @@ public final class MemberCopies {
   /**
    * How certain the correction of Consul's view is. It depends on gossip if a member has crashed,
    * because it may yet refute that, and if a healthy copy has no original: while gossip is stale,
-   * such a copy is shown although it may have ended (ADR 115).
+   * such a copy is shown although it may have ended.
    */
-  public Freshness freshnessOfCorrection(ServiceView copies) {
+  Freshness freshnessOfCorrection(ServiceView copies) {
     Freshness originals = gossip.service(copies.service()).freshness();
     if (originals.isCurrent()) {
       return originals;
@@ -235,7 +248,7 @@ public final class MemberCopies {
 
   private boolean hasMovedOwner(ServiceEntry copy) {
     return copy.instance().address().isEmpty()
-        && moves.hasLeft(identityOf(copy).member().orElse(""), copy.address());
+        && history.hasLeft(identityOf(copy).member().orElse(""), copy.address());
   }
 
   private boolean hasFailedOwner(ServiceEntry copy) {
@@ -262,11 +275,10 @@ public final class MemberCopies {
   }
 
   private boolean isMember(String name, Predicate<ClusterMember> condition) {
-    ClusterMember member = members.get(name);
-    return member != null && condition.test(member);
+    return members.apply(name).filter(condition).isPresent();
   }
 
-  private static boolean registers(ClusterMember member) {
+  static boolean registers(ClusterMember member) {
     return member.tags().containsKey(ClusterMember.ACCESS_TAG);
   }
 

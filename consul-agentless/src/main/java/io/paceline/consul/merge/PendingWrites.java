@@ -12,11 +12,11 @@ import java.util.TreeMap;
 
 /**
  * The members' instances whose latest change has not reached Consul, and since when. That is usual
- * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (ADR 117).
+ * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (ADR 125).
  *
  * <p>Time is a parameter. Not thread-safe.
  */
-public final class PendingWrites {
+final class PendingWrites {
   /** A blocking query may wait a second for its turn, and a write may have to be repeated. */
   static final Duration USUAL_MAX = Duration.ofSeconds(5);
 
@@ -30,7 +30,7 @@ public final class PendingWrites {
    *
    * @return how current Consul's view of it is
    */
-  public Freshness update(String service, Set<String> identities, long nowNanos) {
+  Freshness update(String service, Set<String> identities, long nowNanos) {
     if (identities.isEmpty()) {
       forget(service);
       return Freshness.CURRENT;
@@ -44,12 +44,17 @@ public final class PendingWrites {
         .reduce(Freshness.CURRENT, Freshness::and);
   }
 
-  public void forget(String service) {
+  /** Returns the services that have a pending instance. */
+  Set<String> services() {
+    return since.keySet();
+  }
+
+  void forget(String service) {
     since.remove(service);
   }
 
   /** The time until the next write is overdue. */
-  public Optional<Duration> untilNextOverdue(long nowNanos) {
+  Optional<Duration> untilNextOverdue(long nowNanos) {
     return since.values().stream()
         .flatMap(pending -> pending.values().stream())
         .map(sinceNanos -> nanosLeft(sinceNanos, nowNanos))

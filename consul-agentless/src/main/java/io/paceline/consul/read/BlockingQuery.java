@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the rules of one blocking query, without I/O. Time is a parameter; thread-safe.
+ * The state and the rules of one blocking query, without I/O. Time is a parameter.
  *
  * <p>The rules, and where they come from:
  *
@@ -110,7 +110,7 @@ final class BlockingQuery {
   }
 
   /** How long to wait before the next request. */
-  synchronized long reserve(long nowNanos) {
+  long reserve(long nowNanos) {
     if (nowNanos - idleSince >= MINUTE) {
       idleSince = nowNanos;
       idleAnswers = 0;
@@ -119,13 +119,31 @@ final class BlockingQuery {
   }
 
   /** The next request to this server. */
-  synchronized ConsulRequest next(ConsulAddress at, long nowNanos) {
-    askedAt = nowNanos;
+  ConsulRequest next(ConsulAddress at, long nowNanos) {
     if (!at.equals(server)) {
       server = at;
       index = ConsulIndex.START;
     }
-    blocking = !doubtful && !index.isStart();
+    return request(canBlock(at), nowNanos);
+  }
+
+  /** Returns whether the next request to this server would wait for a change. */
+  boolean canBlock(ConsulAddress at) {
+    return at.equals(server) && !doubtful && !index.isStart();
+  }
+
+  /** Returns a request that does not wait, in place of one that {@linkplain #canBlock would}. */
+  ConsulRequest poll(long nowNanos) {
+    return request(false, nowNanos);
+  }
+
+  long askedAt() {
+    return askedAt;
+  }
+
+  private ConsulRequest request(boolean blocks, long nowNanos) {
+    askedAt = nowNanos;
+    blocking = blocks;
     ConsulRequest request =
         ConsulRequest.get(
                 blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
@@ -140,12 +158,12 @@ final class BlockingQuery {
   }
 
   /** Other requests have failed recently, so a server may have just restarted. */
-  synchronized void onServersFailed() {
+  void onServersFailed() {
     sawFailure = true;
   }
 
   /** Whether the next request has to confirm the last response. */
-  synchronized boolean isDoubtful() {
+  boolean isDoubtful() {
     return doubtful;
   }
 
@@ -155,8 +173,7 @@ final class BlockingQuery {
    * @return whether its entries are the result now; false if the leader has to confirm them first
    * @throws ConsulException if ACLs filtered out all results
    */
-  synchronized boolean onAnswer(
-      long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
+  boolean onAnswer(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
@@ -202,7 +219,7 @@ final class BlockingQuery {
    *
    * @return the delay before the retry
    */
-  synchronized long onFailure(long nowNanos, ConsulException e) {
+  long onFailure(long nowNanos, ConsulException e) {
     failure = e.kind();
     sawFailure = true;
     noticeCut(nowNanos - askedAt);
@@ -235,7 +252,7 @@ final class BlockingQuery {
    *
    * @return whether the request must be sent again
    */
-  synchronized boolean onProbe(LeaderContact probed) {
+  boolean onProbe(LeaderContact probed) {
     boolean wentBack = lastProbe != null && probed.hasGoneBack(lastProbe);
     lastProbe = probed;
     if (contact == null || !contact.server().equals(probed.server()) || isFailing() || doubtful) {
@@ -258,11 +275,11 @@ final class BlockingQuery {
   }
 
   /** Whether the last request failed. */
-  synchronized boolean isFailing() {
+  boolean isFailing() {
     return failure != null;
   }
 
-  synchronized Freshness freshness(long nowNanos) {
+  Freshness freshness(long nowNanos) {
     String reason = failure == Kind.DENIED ? DENIED.reason() : LeaderContact.NO_RESPONSE;
     if (contact == null) {
       return Cause.UNAVAILABLE.unknown(reason);

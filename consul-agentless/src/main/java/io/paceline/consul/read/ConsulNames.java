@@ -12,7 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Until the list of services was read once, any name may be Consul's. The list that an earlier
  * run stored is used in the meantime, so that an outage of Consul at the start hides nothing that
- * only gossip has. Thread-safe.
+ * only gossip has.
+ *
+ * <p>The driver's thread changes the names, and any thread may read them.
  */
 public final class ConsulNames {
   /** The limit on names without instances. Some clusters generate a name for each job. */
@@ -20,13 +22,11 @@ public final class ConsulNames {
 
   private final ServiceNameStore store;
 
-  // Written under the lock; lookups read without it.
   // In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Set<String> present = new HashSet<>(); // the last whole list, and additions
   private volatile boolean complete;
 
-  /** Owned by the thread that reads the list. */
   private Set<String> stored;
 
   public ConsulNames(ServiceNameStore store) {
@@ -52,39 +52,38 @@ public final class ConsulNames {
    *
    * @return whether there is something new to {@link #save}
    */
-  synchronized boolean add(String service) {
+  boolean add(String service) {
     String name = Names.lowerCase(service);
     names.add(name);
     return complete && present.add(name);
   }
 
   /** The names that a server has listed, in lower case. ACLs may have hidden others. */
-  synchronized void onList(Set<String> listed) {
+  void onList(Set<String> listed) {
     names.addAll(listed);
     if (names.size() > listed.size() + PAST_MAX) {
       names.retainAll(listed);
     }
   }
 
-  /** As {@link #onList}, for a list from which nothing is hidden; called by one thread. */
+  /** As {@link #onList}, for a list from which nothing is hidden. */
   void onWholeList(Set<String> listed) {
-    synchronized (this) {
-      onList(listed);
-      present.clear();
-      present.addAll(listed);
-      complete = true;
-    }
+    onList(listed);
+    present.clear();
+    present.addAll(listed);
+    complete = true;
     save();
   }
 
-  /** Stores the names that Consul has now; called by the thread that reads the list. */
+  /** Returns whether a list has every name of the last complete one, so that ACLs hid none. */
+  boolean isKeptBy(Set<String> listed) {
+    return complete && listed.containsAll(present);
+  }
+
+  /** Stores the names that Consul has now. */
   void save() {
-    Set<String> latest;
-    synchronized (this) {
-      latest = Set.copyOf(present);
-    }
-    if (!latest.equals(stored)) {
-      stored = latest;
+    if (!present.equals(stored)) {
+      stored = Set.copyOf(present);
       store.write(stored);
     }
   }

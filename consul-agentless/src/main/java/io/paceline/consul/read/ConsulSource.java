@@ -1,6 +1,7 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
@@ -8,32 +9,50 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.validation.Names;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consul's catalog. It follows the services that are configured, retained or recently requested,
- * with blocking queries; see {@link Followers}. Any other service is unknown.
+ * Consul's catalog. It follows the services that are configured, retained or recently requested.
+ * Any other service is unknown.
+ *
+ * <p>This class is the thread-safe side of the {@link ReadEngine}, to which it passes each call on
+ * the driver's thread.
  */
 public final class ConsulSource implements CatalogSource {
   private final ServerGroup servers;
-  private final SnapshotPublisher publisher = new SnapshotPublisher();
-  private final Followers followers;
+  private final MemorySource published = new MemorySource();
+  private final Interest interest;
   private final ServerLookups lookups;
-
+  private final Consumer<String> onWanted = name -> withEngine(started -> started.onWanted(name));
+  private final Set<CompletableFuture<Void>> awaitedTasks = ConcurrentHashMap.newKeySet();
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
+  private volatile boolean closed;
+
+  /** Belongs to the driver's thread. It is null before the start and after the close. */
+  private @Nullable ReadEngine engine;
 
   /** Starts following services. The caller closes the servers, after this source. */
   public ConsulSource(ServerGroup servers, ConsulCatalogConfig config) {
     this.servers = servers;
-    this.followers = Followers.start(servers, config, publisher);
+    this.interest = new Interest(config.idle(), servers::nanoTime);
     this.lookups = new ServerLookups(servers, config.consistency());
+    published.publish(SnapshotPublisher.initial());
+    servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
   }
 
   /** Returns the source of a catalog that {@code ConsulServers.startCatalog} has returned. */
@@ -45,9 +64,9 @@ public final class ConsulSource implements CatalogSource {
     return servers;
   }
 
-  /** Shows the instances of this process as they are now; see {@link SnapshotPublisher#overlay}. */
+  /** Shows the instances of this process as they are now, until it is called with null. */
   public void overlay(@Nullable OwnInstances own) {
-    publisher.overlay(own);
+    withEngine(started -> started.overlay(own));
   }
 
   /** Makes {@link #caughtUp} wait for the thread that calls {@link #overlay}. */
@@ -55,29 +74,103 @@ public final class ConsulSource implements CatalogSource {
     overlayCaughtUp = caughtUp;
   }
 
+  /** Sets which nodes belong to members that are known to run, whatever became of their session. */
+  public void trust(Predicate<NodeEntry> nodes) {
+    withEngine(started -> started.sessions().trust(nodes));
+  }
+
+  /** Reads a service that is in use without delay, because gossip has announced a change of it. */
+  public void expectChange(String service) {
+    withEngine(started -> started.onChangeExpected(Names.lowerCase(service)));
+  }
+
+  /**
+   * Tells the listener which services the next snapshot may change, apart from a change of the
+   * whole catalog's freshness. It is called on the driver's thread.
+   */
+  public Subscription onServiceChange(Consumer<String> listener) {
+    withEngine(started -> started.publisher().serviceListeners().add(listener));
+    return () -> withEngine(started -> started.publisher().serviceListeners().remove(listener));
+  }
+
+  /**
+   * Runs a task on the driver's thread. The result completes on another thread after the task, or
+   * when this source is closed. It never fails.
+   */
+  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
+  public CompletableFuture<Void> run(Runnable task) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    awaitedTasks.add(done); // before the check, so that a concurrent close finds it
+    if (closed) {
+      awaitedTasks.remove(done);
+      return Futures.DONE;
+    }
+    servers
+        .driver()
+        .execute(
+            () -> {
+              try {
+                task.run();
+              } finally {
+                awaitedTasks.remove(done);
+                SharedThreads.complete(done, null);
+              }
+            });
+    return done;
+  }
+
+  private void withEngine(Consumer<ReadEngine> call) {
+    servers
+        .driver()
+        .execute(
+            () -> {
+              if (engine != null) {
+                call.accept(engine);
+              }
+            });
+  }
+
   @Override
   public CatalogSnapshot snapshot() {
-    return publisher.current();
+    return published.snapshot();
   }
 
   @Override
   public Subscription subscribe(SourceListener listener) {
-    return publisher.published().subscribe(listener);
+    return published.subscribe(listener);
   }
 
   @Override
   public boolean request(String service) {
-    return followers.request(service);
+    String name = Names.lowerCase(service);
+    if (!interest.onLookup(name, onWanted).isPending() || closed) {
+      return false;
+    }
+    CatalogSnapshot shown = snapshot();
+    // The query for everything may be about to end, and the name's own query has not responded.
+    return (name.equals(ALL) ? shown.freshness() : shown.service(name).freshness()).isUnknown()
+        || (!shown.freshness().isUnknown() && !interest.contains(ALL));
   }
 
   @Override
   public Subscription retain(String service) {
-    return followers.retain(service);
+    String name = Names.lowerCase(service);
+    if (!Interest.canFollow(name)) {
+      return () -> {};
+    }
+    interest.onWatch(name);
+    onWanted.accept(name);
+    AtomicBoolean open = new AtomicBoolean(true);
+    return () -> {
+      if (open.getAndSet(false)) {
+        interest.onUnwatch(name);
+      }
+    };
   }
 
   @Override
   public CompletableFuture<Void> caughtUp() {
-    return overlayCaughtUp.get();
+    return overlayCaughtUp.get().thenCompose(called -> run(() -> {}));
   }
 
   @Override
@@ -95,7 +188,13 @@ public final class ConsulSource implements CatalogSource {
 
   @Override
   public void close() {
-    followers.close();
+    closed = true;
+    withEngine(
+        started -> {
+          started.close();
+          engine = null;
+        });
     lookups.close();
+    awaitedTasks.forEach(task -> SharedThreads.complete(task, null));
   }
 }

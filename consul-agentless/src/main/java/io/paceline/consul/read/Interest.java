@@ -3,12 +3,12 @@ package io.paceline.consul.read;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ExpectedAnswer;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -19,8 +19,8 @@ import java.util.function.Predicate;
  * Names are in lower case. Thread-safe.
  */
 final class Interest {
-  /** Far more than have a query each, so an evicted name is covered by the query for all. */
-  private static final int LOOKUPS_MAX = 1_024;
+  /** DNS clients choose the names. One that is evicted is read again at its next lookup. */
+  private static final int LOOKUPS_MAX = 4_096;
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
 
@@ -40,19 +40,23 @@ final class Interest {
   /**
    * Records a lookup, and returns the name's first response.
    *
-   * @param onFirst receives that response if the name was not looked up recently
+   * @param onFirst receives the name if it was not looked up recently
    */
-  ExpectedAnswer onLookup(String name, Consumer<ExpectedAnswer> onFirst) {
+  ExpectedAnswer onLookup(String name, Consumer<String> onFirst) {
     ExpectedAnswer known = lookups.getIfPresent(name);
     if (known != null) {
       return known;
     }
     ExpectedAnswer first = new ExpectedAnswer();
+    if (!canFollow(name)) {
+      first.settle();
+      return first;
+    }
     known = lookups.asMap().putIfAbsent(name, first);
     if (known != null) {
       return known;
     }
-    onFirst.accept(first);
+    onFirst.accept(name);
     return first;
   }
 
@@ -66,6 +70,15 @@ final class Interest {
     }
   }
 
+  static boolean canFollow(String name) {
+    return name.equals(CatalogSource.ALL) || OneService.canRead(name);
+  }
+
+  /** Returns whether the name is wanted. It does not count as a lookup. */
+  boolean contains(String name) {
+    return watches.containsKey(name) || lookups.policy().getIfPresentQuietly(name) != null;
+  }
+
   void onWatch(String name) {
     watches.merge(name, 1, Integer::sum);
   }
@@ -76,13 +89,18 @@ final class Interest {
 
   /** A copy of the wanted names, which may include {@code CatalogSource.ALL}. */
   Set<String> names() {
-    Set<String> names = new HashSet<>(watches.keySet());
+    Set<String> names = new TreeSet<>(watches.keySet());
     names.addAll(lookups.asMap().keySet());
     return names;
   }
 
-  /** The first responses by name. Iterating over them restarts no idle time. */
-  Map<String, ExpectedAnswer> firstResponses() {
-    return Collections.unmodifiableMap(lookups.asMap());
+  /**
+   * Records that lookups of a name need not wait any longer. It does not count as a lookup.
+   *
+   * @return whether one may be waiting
+   */
+  boolean settle(String name) {
+    ExpectedAnswer first = lookups.policy().getIfPresentQuietly(name);
+    return first != null && first.settle();
   }
 }

@@ -3,10 +3,10 @@ package io.paceline.consul.read;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.JsonObject;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
@@ -16,104 +16,132 @@ import io.paceline.ratelimit.Backoff;
 import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the names of Consul's services once a minute, for {@link ConsulNames}. A blocking query
- * would return at each change of any service. Thread-safe; a dedicated thread reads.
+ * Reads the names of Consul's services, for {@link ConsulNames}.
+ *
+ * <p>The list costs a server as much as dozens of other requests, and a blocking query would return
+ * it at each change of any service. So it is read once a minute only while gossip has a service
+ * that Consul is not known to have, and otherwise about every half hour.
+ *
+ * <p>It belongs to the driver's thread.
  */
-public final class NameList implements AutoCloseable {
+public final class NameList {
   private static final Logger log = LoggerFactory.getLogger(NameList.class);
-
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final long SHORT_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long LONG_INTERVAL_NANOS = Duration.ofMinutes(30).toNanos();
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(10);
 
   private final ServerGroup servers;
   private final ConsulNames names;
   private final Runnable onRead;
-  private final Cancellation cancellation = new Cancellation();
-  private final Semaphore added = new Semaphore(0);
+  private final Backoff backoff;
+  private final Alarm next;
+  private final Alarm save;
+  private Pending<Pending.Done> request = Pending.done();
+  private boolean hasResponse;
+  private boolean failing;
+  private boolean contested;
+  private long readAt;
+  private boolean warned;
 
-  private volatile boolean hasResponse;
-  private boolean warned; // owned by the thread
-
-  /** The listener is called after each response. It must not block. */
+  /** Starts reading. The listener is called after each response. */
   public NameList(ServerGroup servers, ConsulNames names, Runnable onRead) {
     this.servers = servers;
     this.names = names;
     this.onRead = onRead;
-  }
-
-  public void start() {
-    OwnedThreads.daemon("paceline-consul-names", this::run).start();
-  }
-
-  /** Consul has a service of this name, which the last list may lack. Does not block. */
-  public void add(String service) {
-    if (names.add(service)) {
-      added.release();
-    }
+    this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    this.next = new Alarm(servers.driver(), this::read);
+    this.save = new Alarm(servers.driver(), names::save);
+    read();
   }
 
   /**
-   * Returns whether a server has sent the list, even one that ACLs have shortened. It is true
-   * before the listener is called.
+   * Records that Consul has a service of this name, which the last list may lack. It is stored at
+   * once, because Consul may be down at the next list, and at the next start.
    */
+  public void add(String service) {
+    if (names.add(service)) {
+      save.setNoLaterThan(0);
+    }
+  }
+
+  /** Sets whether gossip has a service that Consul is not known to have. */
+  public void setContested(boolean value) {
+    if (contested != value) {
+      contested = value;
+      if (!request.isOpen() && !failing) {
+        scheduleNext();
+      }
+    }
+  }
+
+  /** Returns whether a server has sent the list, even one that ACLs have shortened. */
   public boolean hasResponse() {
     return hasResponse;
   }
 
-  private void run() {
-    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
-    while (!cancellation.isCancelled()) {
-      try {
-        read();
-        hasResponse = true;
-        onRead.run();
-        backoff.reset();
-        pause(INTERVAL.toNanos());
-      } catch (ConsulException e) {
-        warn(String.valueOf(e.getMessage()));
-        pause(backoff.nextNanos());
-      }
-    }
+  private void scheduleNext() {
+    long interval =
+        contested
+            ? SHORT_INTERVAL_NANOS
+            : servers.random().nextLong(LONG_INTERVAL_NANOS * 3 / 4, LONG_INTERVAL_NANOS * 5 / 4);
+    // Gossip is a moment ahead of Consul, and all members hear of a new service at the same time.
+    long spread = servers.random().nextLong(BACKOFF_LONGEST.toNanos());
+    next.set(Math.max(readAt + interval - servers.nanoTime(), spread));
   }
 
-  /**
-   * Stores each added name meanwhile: Consul may be down at the next list, and at the next start.
-   */
-  private void pause(long nanos) {
-    long endNanos = System.nanoTime() + nanos;
-    try {
-      while (added.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-          && !cancellation.isCancelled()) {
-        added.drainPermits();
-        names.save();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      cancellation.cancel();
-    }
-  }
-
-  void read() throws ConsulException {
-    ConsulRequest request =
+  private void read() {
+    ConsulRequest list =
         ConsulRequest.get(servers.requestDeadline(), "catalog", "services")
             .with(ReadConsistency.STALE);
-    boolean hasToken = servers.config().token().isPresent();
-    ConsulResponse response = servers.call(request, cancellation);
-    if (!(response.json() instanceof JsonObject list)) {
+    request = servers.send(list).then(response -> onList(list, response));
+    request.onResult(
+        done -> {
+          hasResponse = true;
+          failing = false;
+          readAt = servers.nanoTime();
+          backoff.reset();
+          scheduleNext();
+          onRead.run();
+        },
+        e -> {
+          failing = true;
+          warn(String.valueOf(e.getMessage()));
+          next.set(backoff.nextNanos());
+        });
+  }
+
+  private Pending<Pending.Done> onList(ConsulRequest list, ConsulResponse response)
+      throws ConsulException {
+    if (!(response.json() instanceof JsonObject all)) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of services");
     }
-    Set<String> listed = list.keySet().stream().map(Names::lowerCase).collect(toSet());
+    Set<String> listed = all.keySet().stream().map(Names::lowerCase).collect(toSet());
     names.onList(listed);
-    if (!hasToken && response.headers().defaultDeny()) {
+    if (servers.config().token().isPresent()) {
+      onChecked(listed, response.headers().filteredByAcls());
+    } else if (response.headers().defaultDeny()) {
       warn("ACLs deny by default and may hide services; configure a token");
-    } else if (hasToken ? response.headers().filteredByAcls() : isFilteredForAnonymous(request)) {
+    } else if (names.isKeptBy(listed)) {
+      onChecked(listed, false);
+    } else { // Consul reports filtering by ACLs only if the request has a token
+      return servers
+          .send(list.with(ConsulToken.ANONYMOUS))
+          .then(
+              again -> {
+                onChecked(listed, again.headers().filteredByAcls());
+                return Pending.done();
+              });
+    }
+    return Pending.done();
+  }
+
+  private void onChecked(Set<String> listed, boolean filtered) {
+    if (filtered) {
       warn("the token may not read all services");
     } else {
       names.onWholeList(listed);
@@ -121,23 +149,9 @@ public final class NameList implements AutoCloseable {
     }
   }
 
-  /** Consul reports filtering by ACLs only if the request has a token. */
-  private boolean isFilteredForAnonymous(ConsulRequest request) throws ConsulException {
-    ConsulResponse response =
-        servers.stream(
-            servers.pick(null),
-            request.toWire().withToken(ConsulToken.ANONYMOUS),
-            cancellation,
-            ConsulResponse.reader(servers.config().bodyBytesMax()));
-    if (!response.isSuccess()) {
-      throw new ConsulException(response.failure(), response.reason());
-    }
-    return response.headers().filteredByAcls();
-  }
-
-  /** Once for each outage. */
+  /** Warns once for each outage. */
   private void warn(String cause) {
-    if (!warned && !cancellation.isCancelled()) {
+    if (!warned) {
       warned = true;
       String effect =
           names.isComplete()
@@ -147,9 +161,9 @@ public final class NameList implements AutoCloseable {
     }
   }
 
-  @Override
   public void close() {
-    cancellation.cancel();
-    added.release();
+    request.cancel();
+    next.cancel();
+    save.cancel();
   }
 }

@@ -1,24 +1,33 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.consul.client.Cancellation;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.mapping.HealthAnswer;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** The instances of one service, from {@code /v1/health/service/:name}. */
 record OneService(String name, ServerGroup servers) implements CatalogPart {
   private static final String NO_NODE = "_none";
-  private static final Pattern PATH_SEGMENT = Pattern.compile("(?!\\.\\.?$)[ -~&&[^/]]{1,255}");
 
-  /** Whether a request can name the service. Servers redirect or reject other paths. */
+  /** Servers reject a path with other characters, and redirect one with an empty or dot segment. */
+  private static final Pattern PRINTABLE =
+      Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]{1," + Names.BYTES_MAX + "}");
+
+  private static final Pattern REDIRECTED = Pattern.compile("(^|/)\\.{0,2}(/|$)");
+
+  /** Returns whether a request can name the service. No client of Consul can look up any other. */
   static boolean canRead(String name) {
-    return PATH_SEGMENT.matcher(name).matches();
+    return !name.equals(CatalogSource.ALL)
+        && PRINTABLE.matcher(name).matches()
+        && !REDIRECTED.matcher(name).find();
   }
 
   @Override
@@ -27,12 +36,18 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   @Override
-  public Result read(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
-      throws ConsulException {
+  public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
     // With "near", a server does not use its streaming backend. That one may get its data from
     // another server, never reports a leader, and does not say what ACLs have filtered.
-    ConsulResponse response = servers.at(server, request.with("near", NO_NODE), cancellation);
-    List<ServiceEntry> entries = HealthAnswer.parse(response.body());
+    return servers.sendTo(server, request.with("near", NO_NODE)).map(this::decode);
+  }
+
+  private Result decode(ConsulResponse response) throws ConsulException {
+    // Consul also ignores the case of letters beyond ASCII, which Paceline does not.
+    List<ServiceEntry> entries =
+        HealthAnswer.parse(response.body()).stream()
+            .filter(entry -> Names.equal(entry.instance().service(), name))
+            .toList();
     return new Result(
         response.headers(), entries, entries.stream().map(ServiceEntry::node).toList());
   }

@@ -7,13 +7,12 @@ import java.time.Duration;
 /**
  * Keeps a catalog stale after a long outage of Consul, until the owners of its instances have
  * written what changed meanwhile. Each of them needs a probe to notice the end of the outage, and
- * gets as long again for its writes. Time is a parameter; thread-safe.
+ * gets as long again for its writes. Time is a parameter.
  */
 final class OutageGrace {
   private final long maxStaleNanos;
   private final long lengthNanos;
 
-  // guarded by this
   private boolean hadLeader;
   private long leaderAtNanos;
   private long behindSinceNanos;
@@ -25,7 +24,7 @@ final class OutageGrace {
   }
 
   /** A probe has found that Consul had a leader at this time. */
-  synchronized void onLeader(long atNanos) {
+  void onLeader(long atNanos) {
     if (!hadLeader) {
       caughtUpAtNanos = atNanos;
     } else if (atNanos - leaderAtNanos < 0) {
@@ -39,7 +38,7 @@ final class OutageGrace {
   }
 
   /** Makes what a server reports as current stale, while that server may lack changes. */
-  synchronized Freshness apply(Freshness reported, long nowNanos) {
+  Freshness apply(Freshness reported, long nowNanos) {
     if (!hadLeader || !reported.isCurrent()) {
       return reported;
     }

@@ -1,134 +1,154 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ConsulDriver;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Repeats one {@link BlockingQuery} on a thread of its own, and keeps its result. Thread-safe. */
-final class QueryFollower implements AutoCloseable {
+/**
+ * Repeats one {@link BlockingQuery}, and keeps its result. After each response it pauses for as
+ * long as the query's rules demand, and then waits until the {@link QueryScheduler} lets it send
+ * the next request. It belongs to the driver's thread.
+ */
+final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
-  /**
-   * What the followers of a catalog share.
-   *
-   * @param onChange called after each result and each failure; must not block
-   */
+  /** What the followers of a catalog share. */
   record Context(
-      ServerGroup servers, ServerMonitor monitor, ReconnectJitter jitter, Runnable onChange) {}
-
-  /**
-   * What a follower knows at one moment.
-   *
-   * @param result null before the first
-   * @param failing whether the last request failed
-   */
-  record State(CatalogPart.@Nullable Result result, Freshness freshness, boolean failing) {
-    /** Whether the first request has ended, with or without a result. */
-    boolean isSettled() {
-      return result != null || failing;
-    }
-  }
+      ConsulDriver driver,
+      ServerMonitor monitor,
+      QueryScheduler scheduler,
+      ReconnectJitter jitter) {}
 
   private final Context context;
   private final CatalogPart part;
   private final BlockingQuery query;
-
-  // guarded by this
+  private final Consumer<QueryFollower> onChange;
+  private final Alarm pause;
   private CatalogPart.@Nullable Result result;
-  private Cancellation step = new Cancellation(); // of the current request or pause
-  private @Nullable ConsulAddress asked; // null during a pause
-  private boolean closed;
+  private @Nullable Pending<CatalogPart.Result> request;
+  private boolean warned;
 
-  private boolean warned; // owned by the thread
-
-  QueryFollower(Context context, CatalogPart part, BlockingQuery query) {
+  /** Creates a follower that calls the listener after each response and each failure. */
+  QueryFollower(
+      Context context, CatalogPart part, BlockingQuery query, Consumer<QueryFollower> onChange) {
     this.context = context;
     this.part = part;
     this.query = query;
+    this.onChange = onChange;
+    this.pause = new Alarm(context.driver(), () -> context.scheduler().onReady(this));
   }
 
-  QueryFollower start() {
-    String subject = part.path().get(part.path().size() - 1);
-    OwnedThreads.daemon("paceline-consul-watch-" + subject, this::run).start();
-    return this;
-  }
-
-  synchronized State state() {
+  void start() {
     LeaderContact probed = context.monitor().contact();
-    if (probed != null && query.onProbe(probed)) {
-      step.cancel();
+    if (probed != null) {
+      query.onProbe(probed); // the next probe is compared with it
     }
-    return new State(
-        result, context.monitor().corrected(query.freshness(now())), query.isFailing());
+    pause.set(query.reserve(now()));
   }
 
-  /** Aborts a request to a server that is no longer the selected one. */
-  synchronized void leaveReplacedServer() {
-    if (asked != null && !asked.equals(context.monitor().server())) {
-      step.cancel();
+  /** Returns the latest result, or null before the first. */
+  CatalogPart.@Nullable Result result() {
+    return result;
+  }
+
+  Freshness freshness() {
+    return context.monitor().corrected(query.freshness(now()));
+  }
+
+  /** Returns whether the last request has failed. */
+  boolean isFailing() {
+    return query.isFailing();
+  }
+
+  /** Returns when the last request was sent. */
+  long askedAt() {
+    return query.askedAt();
+  }
+
+  boolean followsEverything() {
+    return part instanceof AllServices;
+  }
+
+  /** Returns whether the next request would only wait for a change of the result. */
+  boolean canBlock() {
+    return query.canBlock(context.monitor().server());
+  }
+
+  /** Lets a probe of the selected server confirm the result, or find that it must be read again. */
+  void onProbe(LeaderContact probed) {
+    if (query.onProbe(probed)) {
+      startOver();
+    }
+  }
+
+  /** Aborts the request, or ends the pause, and prepares a new request. */
+  private void startOver() {
+    close();
+    pause.set(query.reserve(now()));
+  }
+
+  /** Moves to the newly selected server. A pause continues, in case every server fails. */
+  void leaveServer() {
+    if (!pause.isSet()) {
+      startOver();
     }
   }
 
   /** Ends the backoff after a failure. */
-  synchronized void retryNow() {
-    if (asked == null && query.isFailing()) {
-      step.cancel();
+  void retryNow() {
+    if (pause.isSet() && query.isFailing()) {
+      startOver();
     }
   }
 
-  private void run() {
-    long backoffNanos = 0;
-    while (!isClosed()) {
-      nextStep(null).sleep(backoffNanos);
-      nextStep(null).sleep(query.reserve(now()));
-      backoffNanos = ask(context.monitor().server());
-      context.onChange().run();
-    }
+  /**
+   * Sends the next request to the selected server.
+   *
+   * @param mayBlock whether the server may hold the request until the result changes
+   */
+  void send(boolean mayBlock) {
+    ConsulAddress server = context.monitor().server();
+    // The scheduler limits the rate of polls, so only other requests are paced here.
+    boolean polls = !mayBlock && canBlock();
+    ConsulRequest next = polls ? query.poll(now()) : query.next(server, now());
+    // The index 0 returns at once, and keeps the read off the connections of the registration.
+    request = part.read(server, next.isBlocking() ? next : next.with("index", "0"));
+    request.onResult(found -> onResult(server, found, polls), e -> onFailure(server, e));
   }
 
-  private synchronized Cancellation nextStep(@Nullable ConsulAddress server) {
-    asked = server;
-    if (!closed) {
-      step = new Cancellation();
-    }
-    return step;
-  }
-
-  /** Sends one request and returns the delay before the next. */
-  private long ask(ConsulAddress server) {
-    Cancellation cancellation = nextStep(server);
-    if (cancellation.isCancelled()) {
-      return 0;
-    }
-    try {
-      onResult(part.read(server, query.next(server, now()), cancellation));
-      return 0;
-    } catch (ConsulException e) {
-      return cancellation.isCancelled() ? 0 : onFailure(server, e);
-    } catch (RuntimeException e) {
-      return onFailure(server, new ConsulException(Kind.BAD_RESPONSE, e.toString(), e));
-    }
-  }
-
-  private synchronized void onResult(CatalogPart.Result found) throws ConsulException {
+  private void onResult(ConsulAddress server, CatalogPart.Result found, boolean polled) {
     if (context.monitor().hasFailedRecently()) {
       query.onServersFailed();
     }
-    if (query.onAnswer(now(), found.headers(), found.entries())) {
-      result = found;
-      warned = false;
+    CatalogPart.Result before = result;
+    try {
+      if (query.onAnswer(now(), found.headers(), found.entries())) {
+        result = found;
+        warned = false;
+      }
+    } catch (ConsulException e) {
+      onFailure(server, e);
+      return;
     }
+    endRequest(polled ? 0 : query.reserve(now()));
+    if (before != null && !before.entries().equals(found.entries())) {
+      context.scheduler().onActive(this);
+    }
+    onChange.accept(this);
   }
 
-  private long onFailure(ConsulAddress server, ConsulException e) {
+  private void onFailure(ConsulAddress server, ConsulException e) {
     // Faults of a server are logged once for all queries. These concern only this query.
     boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
     log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
@@ -138,20 +158,27 @@ final class QueryFollower implements AutoCloseable {
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
-    return query.onFailure(now(), e) + spread;
+    endRequest(Math.max(query.onFailure(now(), e) + spread, query.reserve(now())));
+    onChange.accept(this);
+  }
+
+  private void endRequest(long pauseNanos) {
+    request = null;
+    context.scheduler().withdraw(this);
+    pause.set(pauseNanos);
   }
 
   private long now() {
-    return context.servers().nanoTime();
+    return context.driver().nanoTime();
   }
 
-  private synchronized boolean isClosed() {
-    return closed;
-  }
-
-  @Override
-  public synchronized void close() {
-    closed = true;
-    step.cancel();
+  /** Aborts the request, and sends no other until the scheduler says so. */
+  void close() {
+    pause.cancel();
+    if (request != null) {
+      request.cancel();
+      request = null;
+    }
+    context.scheduler().withdraw(this);
   }
 }

@@ -3,10 +3,7 @@ package io.paceline.consul.read;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/**
- * Spreads reconnects over 5 s when many watches fail at once, as after a server restart.
- * Thread-safe.
- */
+/** Spreads reconnects over 5 s when many watches fail at once, as after a server restart. */
 final class ReconnectJitter {
   private static final int MANY = 10;
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
@@ -21,7 +18,7 @@ final class ReconnectJitter {
   }
 
   /** How much longer this one should wait. */
-  synchronized long onBroken(long nowNanos) {
+  long onBroken(long nowNanos) {
     if (broken == 0 || nowNanos - windowStart > WINDOW_NANOS) {
       windowStart = nowNanos;
       broken = 0;

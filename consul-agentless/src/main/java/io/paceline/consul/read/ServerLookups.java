@@ -10,11 +10,11 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.source.ForwardedLookups;
-import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.GoDuration;
@@ -26,20 +26,21 @@ import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends each of the {@link ForwardedLookups} to a server, at most once a second (ADR 78). */
-public final class ServerLookups implements ForwardedLookups, AutoCloseable {
+final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 
   /** Half of the connections that they share with registrations and probes. */
@@ -52,41 +53,38 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
   private static final PreparedQueryResult NO_QUERY =
       new PreparedQueryResult(List.of(), Optional.empty(), Freshness.CURRENT);
 
-  @FunctionalInterface
-  private interface Read<T> {
-    T run(Cancellation cancellation) throws ConsulException;
-  }
-
   private record Key(String datacenter, String name) {}
 
   private final ServerGroup servers;
   private final ReadConsistency consistency;
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          RUNNING_MAX,
-          RUNNING_MAX,
-          10,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(QUEUED_MAX),
-          new OwnedThreads("paceline-consul-lookup"));
-  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1)); // guarded by this
 
-  private final Cache<Key, CompletableFuture<List<String>>> lists = recent();
-  private final Cache<Key, CompletableFuture<List<ServiceEntry>>> services = recent();
-  private final Cache<Key, CompletableFuture<Optional<NodeEntry>>> nodes = recent();
-  private final Cache<Key, CompletableFuture<PreparedQueryResult>> queries = recent();
+  // These belong to the driver's thread.
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final Set<Lookup<?>> queued = new LinkedHashSet<>();
+  private final Set<Lookup<?>> running = new LinkedHashSet<>();
+
+  private final Set<Lookup<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+  private final Cache<Key, CompletableFuture<List<String>>> lists;
+  private final Cache<Key, CompletableFuture<List<ServiceEntry>>> services;
+  private final Cache<Key, CompletableFuture<Optional<NodeEntry>>> nodes;
+  private final Cache<Key, CompletableFuture<PreparedQueryResult>> queries;
   private volatile @Nullable List<String> lastDatacenters;
 
-  public ServerLookups(ServerGroup servers, ReadConsistency consistency) {
+  ServerLookups(ServerGroup servers, ReadConsistency consistency) {
     this.servers = servers;
     this.consistency = consistency;
-    threads.allowCoreThreadTimeOut(true);
+    this.lists = recent();
+    this.services = recent();
+    this.nodes = recent();
+    this.queries = recent();
   }
 
-  private static <T> Cache<Key, CompletableFuture<T>> recent() {
+  private <T> Cache<Key, CompletableFuture<T>> recent() {
     return Caffeine.newBuilder()
         .expireAfterWrite(KEPT_FOR)
         .maximumSize(KEPT_MAX)
+        .ticker(servers::nanoTime)
         .executor(Runnable::run)
         .build();
   }
@@ -118,60 +116,65 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
   }
 
   private <T> CompletableFuture<T> lookUp(
-      Cache<Key, CompletableFuture<T>> recent, Key wanted, T absent, Function<Key, Read<T>> read) {
-    return OneService.canRead(wanted.name())
-        ? recent.get(wanted, key -> submit(read.apply(key))).copy()
+      Cache<Key, CompletableFuture<T>> recent,
+      Key wanted,
+      T absent,
+      Function<Key, Pending<T>> read) {
+    return OneService.canRead(wanted.name()) && !wanted.name().contains("/")
+        ? recent.get(wanted, key -> submit(() -> read.apply(key))).copy()
         : completedFuture(absent);
   }
 
-  private List<String> readDatacenters(Cancellation cancellation) throws ConsulException {
-    if (!(get("", cancellation, "catalog", "datacenters").json() instanceof JsonArray list)) {
-      throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of datacenters");
-    }
-    List<String> names = list.asList().stream().map(JsonElement::getAsString).toList();
-    lastDatacenters = names;
-    return names;
+  private Pending<List<String>> readDatacenters() {
+    return get("", "catalog", "datacenters")
+        .map(
+            response -> {
+              if (!(response.json() instanceof JsonArray list)) {
+                throw new ConsulException(
+                    Kind.BAD_RESPONSE, "the response is not a list of datacenters");
+              }
+              List<String> names = list.asList().stream().map(JsonElement::getAsString).toList();
+              lastDatacenters = names;
+              return names;
+            });
   }
 
-  private Read<List<ServiceEntry>> readService(Key key) {
-    return cancellation -> {
-      ConsulResponse response =
-          get(key.datacenter(), cancellation, "health", "service", key.name());
-      List<ServiceEntry> entries = HealthAnswer.parse(response.body());
-      requireNotHidden(entries.isEmpty(), response);
-      return List.copyOf(entries);
-    };
+  private Pending<List<ServiceEntry>> readService(Key key) {
+    return get(key.datacenter(), "health", "service", key.name())
+        .map(
+            response -> {
+              List<ServiceEntry> entries = HealthAnswer.parse(response.body());
+              requireNotHidden(entries.isEmpty(), response);
+              return List.copyOf(entries);
+            });
   }
 
-  private Read<Optional<NodeEntry>> readNode(Key key) {
-    return cancellation -> {
-      ConsulResponse response = get(key.datacenter(), cancellation, "catalog", "node", key.name());
-      boolean absent = response.json().isJsonNull();
-      requireNotHidden(absent, response);
-      return absent
-          ? Optional.empty()
-          : Optional.of(response.as(NodeServicesJson.class).node().toEntry());
-    };
+  private Pending<Optional<NodeEntry>> readNode(Key key) {
+    return get(key.datacenter(), "catalog", "node", key.name()).map(ServerLookups::decodeNode);
   }
 
-  private Read<PreparedQueryResult> executeQuery(Key key) {
-    return cancellation -> {
-      ConsulResponse response;
-      try {
-        response = get(key.datacenter(), cancellation, "query", key.name(), "execute");
-      } catch (ConsulException e) {
-        if (e.kind() == Kind.NOT_FOUND) {
-          return NO_QUERY;
-        }
-        throw e;
-      }
-      QueryResultJson result = response.as(QueryResultJson.class);
-      List<ServiceEntry> entries = new ArrayList<>();
-      result.nodes().forEach(json -> HealthAnswer.addIfValid(json, entries));
-      requireNotHidden(entries.isEmpty(), response);
-      return new PreparedQueryResult(
-          entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
-    };
+  private static Optional<NodeEntry> decodeNode(ConsulResponse response) throws ConsulException {
+    boolean absent = response.json().isJsonNull();
+    requireNotHidden(absent, response);
+    return absent
+        ? Optional.empty()
+        : Optional.of(response.as(NodeServicesJson.class).node().toEntry());
+  }
+
+  private Pending<PreparedQueryResult> executeQuery(Key key) {
+    return get(key.datacenter(), "query", key.name(), "execute")
+        .map(ServerLookups::decodeQueryResult)
+        .recover(e -> e.kind() == Kind.NOT_FOUND ? Pending.of(NO_QUERY) : Pending.failed(e));
+  }
+
+  private static PreparedQueryResult decodeQueryResult(ConsulResponse response)
+      throws ConsulException {
+    QueryResultJson result = response.as(QueryResultJson.class);
+    List<ServiceEntry> entries = new ArrayList<>();
+    result.nodes().forEach(json -> HealthAnswer.addIfValid(json, entries));
+    requireNotHidden(entries.isEmpty(), response);
+    return new PreparedQueryResult(
+        entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
   }
 
   private static void requireNotHidden(boolean empty, ConsulResponse response)
@@ -181,55 +184,94 @@ public final class ServerLookups implements ForwardedLookups, AutoCloseable {
     }
   }
 
-  private ConsulResponse get(String datacenter, Cancellation cancellation, String... path)
-      throws ConsulException {
+  private Pending<ConsulResponse> get(String datacenter, String... path) {
     ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path).with(consistency);
-    return servers.call(
-        datacenter.isEmpty() ? request : request.with("dc", datacenter), cancellation);
+    return servers.send(datacenter.isEmpty() ? request : request.with("dc", datacenter));
   }
 
-  /** The timeout cancels the request, so that a slow datacenter is not held against a server. */
-  private <T> CompletableFuture<T> submit(Read<T> read) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Cancellation cancellation = new Cancellation();
-    try {
-      threads.execute(() -> complete(result, read, cancellation));
-    } catch (RejectedExecutionException e) {
-      result.completeExceptionally(
-          new ConsulException(Kind.RATE_LIMITED, QUEUED_MAX + " lookups are waiting"));
+  private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
+    Lookup<T> lookup = new Lookup<>(read);
+    open.add(lookup); // before the check, so that a concurrent close finds it
+    if (closed) {
+      lookup.abandon();
+    } else {
+      servers.driver().execute(lookup::enqueue);
     }
-    return SharedThreads.failAfter(TIMEOUT, result)
-        .whenCompleteAsync(
-            (value, failure) -> {
-              if (failure != null) {
-                cancellation.cancel();
-                warn(failure);
-              }
-            },
-            SharedThreads.EXECUTOR);
+    return lookup.result;
   }
 
-  private static <T> void complete(
-      CompletableFuture<T> result, Read<T> read, Cancellation cancellation) {
-    try {
-      if (!result.isDone()) {
-        result.complete(read.run(cancellation));
+  /** Fails all lookups, including later ones. */
+  void close() {
+    closed = true;
+    open.forEach(Lookup::abandon);
+  }
+
+  /** One lookup. Its result completes on a shared thread, because callers chain code to it. */
+  private final class Lookup<T> {
+    private final Supplier<Pending<T>> read;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /** It cancels the request, so that a slow datacenter is not held against a server. */
+    private final Alarm timeout =
+        new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));
+
+    private @Nullable Pending<T> request;
+
+    Lookup(Supplier<Pending<T>> read) {
+      this.read = read;
+    }
+
+    void enqueue() {
+      if (queued.size() >= QUEUED_MAX) {
+        fail(new ConsulException(Kind.RATE_LIMITED, QUEUED_MAX + " lookups are waiting"));
+        return;
       }
-    } catch (ConsulException | RuntimeException e) {
-      result.completeExceptionally(e);
+      timeout.set(TIMEOUT.toNanos());
+      queued.add(this);
+      startNext();
     }
-  }
 
-  private synchronized void warn(Throwable failure) {
-    if (!threads.isShutdown() && warnings.tryTake(System.nanoTime())) {
-      log.warn(
-          "could not forward a lookup to Consul (logged once a minute): {}", failure.toString());
+    private void startNext() {
+      if (running.size() < RUNNING_MAX && !queued.isEmpty() && !closed) {
+        queued.iterator().next().start();
+      }
     }
-  }
 
-  /** Further lookups fail. */
-  @Override
-  public void close() {
-    threads.shutdown();
+    private void start() {
+      queued.remove(this);
+      running.add(this);
+      request = read.get();
+      request.onResult(
+          value -> {
+            SharedThreads.complete(result, value);
+            end();
+          },
+          this::fail);
+    }
+
+    private void fail(Exception failure) {
+      if (!closed && warnings.tryTake(servers.nanoTime())) {
+        log.warn(
+            "could not forward a lookup to Consul (logged once a minute): {}", failure.toString());
+      }
+      SharedThreads.fail(result, failure);
+      end();
+    }
+
+    private void end() {
+      timeout.cancel();
+      if (request != null) {
+        request.cancel();
+      }
+      open.remove(this);
+      queued.remove(this);
+      running.remove(this);
+      startNext();
+    }
+
+    void abandon() {
+      open.remove(this);
+      SharedThreads.fail(result, new ConsulException(Kind.CANCELLED, "the catalog is closed"));
+    }
   }
 }

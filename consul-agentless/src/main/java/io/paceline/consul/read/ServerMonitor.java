@@ -1,23 +1,19 @@
 package io.paceline.consul.read;
 
-import static java.util.Objects.requireNonNull;
-
 import io.paceline.catalog.Freshness;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.status.ConsulException;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,166 +21,186 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects the server for all blocking queries of a catalog, and probes it (ADR 76). A blocking
  * query is silent both when nothing changes and when its server is frozen or cut off from the
- * leader. A probe tells the two apart.
- *
- * <p>Thread-safe; a dedicated thread probes.
+ * leader. A probe tells the two apart. This class belongs to the driver's thread.
  */
-final class ServerMonitor implements AutoCloseable {
+final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
-
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
 
   private final ServerGroup servers;
-  private final Runnable onChange;
+  private final Runnable onProbed;
 
   /** Between probes, and their timeout. That leaves a third of maxStale for changing servers. */
   private final Duration interval;
 
   private final OutageGrace grace;
-  private final AtomicReference<ConsulAddress> selected;
-  private final Semaphore probeNow = new Semaphore(0);
-  private final Cancellation cancellation = new Cancellation();
+  private final Backoff backoff;
+  private final Alarm nextRound;
+  private Pending<Boolean> round = Pending.of(false);
+  private ConsulAddress selected;
+  private @Nullable LeaderContact contact;
+  private boolean inContact;
+  private boolean outage;
+  private long calmAtNanos;
+  private int failures;
 
-  private volatile @Nullable LeaderContact contact;
-  private volatile boolean inContact;
-  private volatile boolean outage;
-  private volatile long calmAtNanos;
-
-  /** The listener is called after each probe and each change of the server. It must not block. */
-  ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onChange) {
+  /** Selects a server. The listener is called after each round of probes. */
+  ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
     this.servers = servers;
-    this.onChange = onChange;
+    this.onProbed = onProbed;
     this.interval = interval(maxStale);
     this.calmAtNanos = servers.nanoTime();
     this.grace = new OutageGrace(maxStale);
-    this.selected = new AtomicReference<>(servers.pick(null));
+    this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
+    this.nextRound = new Alarm(servers.driver(), this::probe);
+    this.selected = servers.pick(null);
   }
 
   static Duration interval(Duration maxStale) {
     return Collections.min(List.of(maxStale.dividedBy(3), INTERVAL_MAX));
   }
 
-  void start() {
-    OwnedThreads.daemon("paceline-consul-probe", this::run).start();
+  Duration interval() {
+    return interval;
   }
 
-  /** The server for the next request. */
+  /** Returns the server for the next request. */
   ConsulAddress server() {
-    return requireNonNull(selected.get());
+    return selected;
   }
 
-  /** The last response of a selected server to a probe; null before the first. */
+  /** Returns the last response of a selected server to a probe, or null before the first. */
   @Nullable LeaderContact contact() {
     return contact;
   }
 
-  /** Whether the last round of probes found a server that follows a leader. */
+  /** Returns whether the last round of probes found a server that follows a leader. */
   boolean isInContact() {
     return inContact;
   }
 
-  /** Whether it found none. Before the first round ends, both methods return false. */
+  /** Returns whether it found none. Before the first round ends, both methods return false. */
   boolean isOutage() {
     return outage;
   }
 
-  /** Whether a selected server failed or restarted within the last three intervals. */
+  /** Returns whether a selected server failed or restarted within the last three intervals. */
   boolean hasFailedRecently() {
     return servers.nanoTime() - calmAtNanos < 0;
   }
 
+  /** Returns how often a selected server has failed or restarted. */
+  int failures() {
+    return failures;
+  }
+
   private void noteFailure() {
+    failures++;
     calmAtNanos = servers.nanoTime() + 3 * interval.toNanos();
   }
 
-  /** What a server reports, but not current while owners catch up after an outage. */
+  /** Returns what a server reports, but not as current while owners catch up after an outage. */
   Freshness corrected(Freshness reported) {
     return grace.apply(reported, servers.nanoTime());
   }
 
-  /** A query failed in a way that another server may not. */
+  /** Records that a query has failed in a way that it may not at another server. */
   void onFailure(ConsulAddress failed) {
     noteFailure();
     ConsulAddress other = servers.pick(failed);
-    if (!other.equals(failed) && selected.compareAndSet(failed, other)) {
-      probeNow.release();
-      onChange.run();
+    if (selected.equals(failed) && !other.equals(failed)) {
+      selected = other;
+      if (!outage) { // otherwise the rounds follow each other closely, and try every server
+        round.cancel();
+        nextRound.set(0);
+      }
     }
   }
 
-  private void run() {
-    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
-    try {
-      while (!cancellation.isCancelled()) {
-        inContact = probeOrReplace();
-        outage = !inContact;
-        LeaderContact last = contact;
-        if (last != null && last.leaderKnown()) {
-          grace.onLeader(last.atNanos() - last.lag().toNanos());
-        }
-        onChange.run();
-        if (inContact) {
-          backoff.reset();
-          boolean unused = probeNow.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
-          probeNow.drainPermits();
-        } else {
-          cancellation.sleep(backoff.nextNanos());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  /** Starts a round of probes. The next ones follow by themselves. */
+  void probe() {
+    round = probeOrReplace(selected);
+    round.onResult(this::onRound, failure -> onRound(false));
+  }
+
+  private void onRound(boolean found) {
+    inContact = found;
+    outage = !found;
+    if (contact != null && contact.leaderKnown()) {
+      grace.onLeader(contact.atNanos() - contact.lag().toNanos());
     }
+    if (found) {
+      backoff.reset();
+    }
+    nextRound.set(found ? interval.toNanos() : backoff.nextNanos());
+    onProbed.run();
   }
 
   /** Only a better server replaces the selected one, because each change repeats every query. */
-  private boolean probeOrReplace() {
-    ConsulAddress current = server();
-    LeaderContact own = probe(current);
-    if (own != null) {
-      LeaderContact before = contact;
-      if (before != null && own.hasGoneBack(before)) {
-        noteFailure();
-      }
-      contact = own;
-      if (own.isWithin(interval)) {
-        return true;
-      }
-    }
-    noteFailure();
-    for (ConsulAddress other : servers.order(current)) {
-      LeaderContact found = other.equals(current) ? null : probe(other);
-      if (found != null && found.isWithin(interval)) {
-        log.info(
-            "switching to Consul server {}, because {} is unreachable or behind its leader",
-            other,
-            current);
-        contact = found;
-        selected.set(other);
-        return true;
-      }
-    }
-    return false;
+  private Pending<Boolean> probeOrReplace(ConsulAddress current) {
+    return probe(current)
+        .then(
+            response -> {
+              if (response.isPresent()) {
+                if (contact != null && response.get().hasGoneBack(contact)) {
+                  noteFailure();
+                }
+                contact = response.get();
+                if (contact.isWithin(interval)) {
+                  return Pending.of(true);
+                }
+              }
+              noteFailure();
+              List<ConsulAddress> others = new ArrayList<>(servers.order(current));
+              others.remove(current);
+              return replace(current, others.iterator());
+            });
   }
 
-  /** Reads the checks of a node that does not exist: an empty list, which needs no ACL rule. */
-  private @Nullable LeaderContact probe(ConsulAddress server) {
+  private Pending<Boolean> replace(ConsulAddress current, Iterator<ConsulAddress> others) {
+    if (!others.hasNext()) {
+      return Pending.of(false);
+    }
+    return probe(others.next())
+        .then(
+            response -> {
+              if (response.isEmpty() || !response.get().isWithin(interval)) {
+                return replace(current, others);
+              }
+              contact = response.get();
+              selected = contact.server();
+              log.info(
+                  "switching to Consul server {}, because {} is unreachable or behind its leader",
+                  selected,
+                  current);
+              return Pending.of(true);
+            });
+  }
+
+  /** Returns a read of the checks of a node that does not exist. It needs no ACL rule. */
+  ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
-    ConsulRequest request =
-        ConsulRequest.get(timeout, "health", "node", "_probe").with(ReadConsistency.STALE);
-    long askedAt = servers.nanoTime();
-    try {
-      ConsulResponse response = servers.at(server, request, cancellation);
-      return LeaderContact.of(server, askedAt, response.headers(), ReadConsistency.STALE);
-    } catch (ConsulException e) {
-      log.debug("could not probe Consul server {}: {}", server, e.getMessage());
-      return null;
-    }
+    return ConsulRequest.get(timeout, "health", "node", "_probe").with(ReadConsistency.STALE);
   }
 
-  @Override
-  public void close() {
-    cancellation.cancel();
-    probeNow.release();
+  private Pending<Optional<LeaderContact>> probe(ConsulAddress server) {
+    long askedAt = servers.nanoTime();
+    return servers
+        .sendTo(server, probeRequest())
+        .map(
+            response ->
+                Optional.of(
+                    LeaderContact.of(server, askedAt, response.headers(), ReadConsistency.STALE)))
+        .recover(
+            e -> {
+              log.debug("could not probe Consul server {}: {}", server, e.getMessage());
+              return Pending.of(Optional.empty());
+            });
+  }
+
+  void close() {
+    round.cancel();
+    nextRound.cancel();
   }
 }

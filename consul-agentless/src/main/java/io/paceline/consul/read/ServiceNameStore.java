@@ -24,7 +24,8 @@ public interface ServiceNameStore {
   Optional<Set<String>> read();
 
   /**
-   * Replaces the stored names. A failure is logged: the names are written again when they change.
+   * Replaces the stored names. It must not block. A failure is logged: the names are written again
+   * when they change.
    */
   void write(Set<String> names);
 }

@@ -1,7 +1,7 @@
 package io.paceline.consul.read;
 
+import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
@@ -10,8 +10,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.MemorySource;
+import io.paceline.collect.AsciiTrie;
 import io.paceline.consul.read.CatalogPart.Result;
 import io.paceline.validation.Names;
 import java.util.ArrayList;
@@ -20,132 +20,187 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the results of the queries into snapshots. Names are in lower case. Thread-safe. */
-public final class SnapshotPublisher {
+/**
+ * Turns the results of the queries into snapshots. The work for a result is proportional to its
+ * size, whatever else is shown. A service that has a query of its own is shown from that, and any
+ * other from the query for everything. Names are in lower case.
+ *
+ * <p>It belongs to the driver's thread.
+ */
+final class SnapshotPublisher {
   private static final Freshness NOT_FOLLOWED =
       Cause.NOT_LOADED.unknown("not yet read from Consul");
 
-  private final MemorySource published = new MemorySource();
+  private final MemorySource published;
+  private final UnaryOperator<ServiceEntry> correction;
   private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final Map<String, Result> results = new HashMap<>();
+  private final Map<String, Freshness> freshness = new HashMap<>();
 
-  private List<Result> shown = List.of();
-  private Map<String, List<ServiceEntry>> services = Map.of();
-  private Set<String> withOwnFreshness = Set.of();
+  /** For each node, how often the results have it. */
+  private final Map<String, Integer> nodeUses = new HashMap<>();
+
+  private final List<Consumer<String>> serviceListeners = new ArrayList<>();
+  private Map<String, List<ServiceEntry>> everything = Map.of();
+  private AsciiTrie<String> withOwnQuery = AsciiTrie.empty();
   private @Nullable OwnInstances own;
-  private Freshness source = NOT_FOLLOWED;
-  private boolean filtered;
 
-  public SnapshotPublisher() {
+  /** Creates a publisher that applies the correction to each of Consul's entries. */
+  SnapshotPublisher(MemorySource published, UnaryOperator<ServiceEntry> correction) {
+    this.published = published;
+    this.correction = correction;
     builder.freshness(NOT_FOLLOWED);
-    publish();
   }
 
-  MemorySource published() {
-    return published;
+  /** Returns the snapshot of a catalog that has read nothing. */
+  static CatalogSnapshot initial() {
+    SnapshotBuilder empty = new SnapshotBuilder();
+    empty.freshness(NOT_FOLLOWED);
+    return new Snapshot(0, empty.snapshot(), NOT_FOLLOWED, false, AsciiTrie.empty());
   }
 
-  public CatalogSnapshot current() {
-    return published.snapshot();
+  /** Returns the listeners that get the name of each service that the next snapshot may change. */
+  List<Consumer<String>> serviceListeners() {
+    return serviceListeners;
   }
 
-  /** Shows the services that have a query each. Any other is unknown. */
-  synchronized void show(Map<String, QueryFollower.State> queries, Freshness source) {
-    Map<String, Freshness> freshness = new HashMap<>();
-    List<Result> results = new ArrayList<>();
-    new TreeMap<>(queries)
-        .forEach(
-            (name, state) -> {
-              freshness.put(name, state.freshness());
-              Optional.ofNullable(state.result()).ifPresent(results::add);
-            });
-    Freshness all = freshness.remove(CatalogSource.ALL);
-    builder.freshness(all == null ? NOT_FOLLOWED : all);
-    this.source = source;
-    this.filtered = false;
-    update(results, freshness);
+  /** Returns the result that is shown for a query, or null if there is none. */
+  @Nullable Result result(String query) {
+    return results.get(query);
   }
 
-  /** Shows everything. */
-  synchronized void showAll(Result all, Freshness freshness, Freshness source) {
-    builder.freshness(freshness);
-    this.source = source;
-    this.filtered = all.headers().filteredByAcls();
-    update(List.of(all), Map.of());
+  /** Returns whether the query for everything has a result that says all about this service. */
+  boolean everythingCovers(String service) {
+    return results.containsKey(ALL) && (!isFiltered() || everything.containsKey(service));
   }
 
-  /** Applies the instances of this process to all results, until it is called with null. */
-  public synchronized void overlay(@Nullable OwnInstances now) {
-    OwnInstances before = own;
-    own = now;
-    Collection<String> changed =
-        before == null || now == null ? services.keySet() : now.changedSince(before);
-    changed.forEach(service -> showService(Names.lowerCase(service)));
-    if (before == null || now == null || !before.address().equals(now.address())) {
-      replaceNodes(shown);
+  private boolean isFiltered() {
+    Result all = results.get(ALL);
+    return all != null && all.headers().filteredByAcls();
+  }
+
+  /** Shows what a query knows. Its result is null before the first response. */
+  @SuppressWarnings("ReferenceEquality") // comparing the contents would cost as much as showing
+  void show(String query, @Nullable Result result, Freshness now) {
+    if (!now.equals(freshness.put(query, now))) {
+      if (query.equals(ALL)) {
+        builder.freshness(now);
+      } else {
+        builder.freshness(query, now);
+        withOwnQuery =
+            withOwnQuery.get(query) == null ? withOwnQuery.with(query, query) : withOwnQuery;
+        announce(query);
+      }
     }
-    publish();
-  }
-
-  private void update(List<Result> results, Map<String, Freshness> freshness) {
-    withOwnFreshness.stream()
-        .filter(name -> !freshness.containsKey(name))
-        .forEach(builder::resetFreshness);
-    withOwnFreshness = freshness.keySet();
-    freshness.forEach(builder::freshness);
-    if (!results.equals(shown)) {
-      replaceServices(results);
-      replaceNodes(results);
+    if (result != results.get(query)) {
+      replace(query, result);
     }
-    shown = results;
-    publish();
   }
 
-  private void replaceServices(List<Result> results) {
-    Map<String, List<ServiceEntry>> before = services;
-    services =
-        results.stream()
-            .flatMap(result -> result.entries().stream())
-            .collect(groupingBy(entry -> Names.lowerCase(entry.instance().service())));
-    before.keySet().stream().filter(name -> !services.containsKey(name)).forEach(this::showService);
-    services.forEach(
-        (name, entries) -> {
-          if (!entries.equals(before.get(name))) {
+  /** Removes what a query has contributed. */
+  void forget(String query) {
+    if (freshness.remove(query) == null) {
+      return;
+    }
+    if (query.equals(ALL)) {
+      builder.freshness(NOT_FOLLOWED);
+    } else {
+      builder.resetFreshness(query);
+      withOwnQuery = withOwnQuery.without(query);
+    }
+    replace(query, null);
+  }
+
+  private void replace(String query, @Nullable Result result) {
+    Result before = result == null ? results.remove(query) : results.put(query, result);
+    for (NodeEntry node : result == null ? List.<NodeEntry>of() : result.nodes()) {
+      nodeUses.merge(Names.lowerCase(node.name()), 1, Integer::sum);
+      showNode(node);
+    }
+    for (NodeEntry node : before == null ? List.<NodeEntry>of() : before.nodes()) {
+      if (nodeUses.merge(Names.lowerCase(node.name()), -1, (n, one) -> n == 1 ? null : n + one)
+          == null) {
+        builder.removeNode(node.name());
+      }
+    }
+    if (query.equals(ALL)) {
+      replaceEverything(result == null ? List.of() : result.entries());
+    } else {
+      showService(query);
+    }
+  }
+
+  private void replaceEverything(List<ServiceEntry> entries) {
+    Map<String, List<ServiceEntry>> before = everything;
+    everything =
+        entries.stream().collect(groupingBy(entry -> Names.lowerCase(entry.instance().service())));
+    before.keySet().stream()
+        .filter(name -> !everything.containsKey(name))
+        .forEach(this::showService);
+    everything.forEach(
+        (name, now) -> {
+          if (!now.equals(before.get(name))) {
             showService(name);
           }
         });
   }
 
-  private void showService(String name) {
-    List<ServiceEntry> entries = services.getOrDefault(name, List.of());
-    builder.replace(
-        name,
-        own == null
-            ? entries
-            : entries.stream().map(own::update).flatMap(Optional::stream).toList());
-  }
-
-  private void replaceNodes(List<Result> results) {
-    List<NodeEntry> nodes = results.stream().flatMap(result -> result.nodes().stream()).toList();
-    Set<String> names = nodes.stream().map(NodeEntry::name).collect(toSet());
-    current().nodes().stream()
-        .map(NodeEntry::name)
-        .filter(name -> !names.contains(name))
-        .forEach(builder::removeNode);
-    for (NodeEntry node : nodes) {
-      builder.putNode(own == null ? node : own.update(node));
+  /** Applies the correction to the result of a query again. */
+  void refresh(String query) {
+    if (query.equals(ALL)) {
+      everything.keySet().forEach(this::showService);
+    } else {
+      showService(query);
     }
   }
 
+  /** Applies the instances of this process to all results, until it is called with null. */
+  void overlay(@Nullable OwnInstances now) {
+    OwnInstances before = own;
+    own = now;
+    if (before == null || now == null) {
+      results.keySet().forEach(this::refresh);
+    } else {
+      now.changedSince(before).forEach(service -> showService(Names.lowerCase(service)));
+    }
+    if (before == null || now == null || !before.address().equals(now.address())) {
+      results.values().forEach(result -> result.nodes().forEach(this::showNode));
+    }
+  }
+
+  private void showService(String name) {
+    Result single = results.get(name);
+    List<ServiceEntry> entries =
+        single != null && !name.equals(ALL)
+            ? single.entries()
+            : everything.getOrDefault(name, List.of());
+    Stream<ServiceEntry> corrected = entries.stream().map(correction);
+    builder.replace(
+        name,
+        (own == null ? corrected : corrected.map(own::update).flatMap(Optional::stream)).toList());
+    announce(name);
+  }
+
+  private void showNode(NodeEntry node) {
+    builder.putNode(own == null ? node : own.update(node));
+  }
+
+  private void announce(String service) {
+    serviceListeners.forEach(listener -> listener.accept(service));
+  }
+
   /** Publishes only if something changed, so that listeners are not woken needlessly. */
-  private void publish() {
-    long version = current().version();
+  void publish(Freshness source) {
+    CatalogSnapshot current = published.snapshot();
     CatalogSnapshot built = builder.snapshot();
-    if (!current().equals(new Snapshot(version, built, source, filtered))) {
-      published.publish(new Snapshot(version + 1, built, source, filtered));
+    long version = current.version();
+    if (!current.equals(new Snapshot(version, built, source, isFiltered(), withOwnQuery))) {
+      published.publish(new Snapshot(version + 1, built, source, isFiltered(), withOwnQuery));
     }
   }
 
@@ -155,7 +210,11 @@ public final class SnapshotPublisher {
    * @param filtered whether ACLs have shortened the lists, so that they deny no service
    */
   private record Snapshot(
-      long version, CatalogSnapshot read, Freshness sourceFreshness, boolean filtered)
+      long version,
+      CatalogSnapshot read,
+      Freshness sourceFreshness,
+      boolean filtered,
+      AsciiTrie<String> withOwnQuery)
       implements CatalogSnapshot {
     @Override
     public Freshness freshness() {
@@ -170,7 +229,13 @@ public final class SnapshotPublisher {
     @Override
     public ServiceView service(String name) {
       ServiceView view = read.service(name);
-      return filtered && view.isEmpty() ? view.withFreshness(BlockingQuery.DENIED) : view;
+      if (!view.isEmpty() || withOwnQuery.get(name) != null) {
+        return view;
+      }
+      if (!OneService.canRead(name)) {
+        return view.withFreshness(sourceFreshness);
+      }
+      return filtered ? view.withFreshness(BlockingQuery.DENIED) : view;
     }
 
     @Override

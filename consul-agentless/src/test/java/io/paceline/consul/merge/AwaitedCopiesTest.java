@@ -3,7 +3,6 @@ package io.paceline.consul.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AwaitedCopiesTest {
@@ -15,22 +14,22 @@ class AwaitedCopiesTest {
     await()
         .until(
             () -> {
-              copies.update(Set.of());
-              copies.update(Set.of("web"));
+              copies.update("web", false);
+              copies.update("web", true);
               return copies.isPending("WEB");
             });
     assertThat(copies.isPending("db")).isFalse();
 
-    copies.update(Set.of());
+    copies.update("web", false);
     assertThat(copies.isPending("web")).isFalse();
   }
 
   @Test
   void copy_that_never_arrives_is_waited_for_once() {
-    copies.update(Set.of("web"));
+    copies.update("web", true);
     await().until(() -> !copies.isPending("web"));
 
-    copies.update(Set.of("web"));
+    copies.update("web", true);
     assertThat(copies.isPending("web")).isFalse();
   }
 }

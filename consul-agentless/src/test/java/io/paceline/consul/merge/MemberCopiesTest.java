@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -25,12 +26,12 @@ final class MemberCopiesTest {
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
   private static final CheckReport CRITICAL =
       CheckReport.builder("c", HealthStatus.CRITICAL).build();
-  private static final List<ClusterMember> MEMBERS =
-      List.of(
+  private static final Function<String, Optional<ClusterMember>> MEMBERS =
+      only(
           new FakeMember(
               "peer", Map.of(ClusterMember.ACCESS_TAG, "dc1"), ClusterMember.Status.ALIVE));
 
-  private final FormerAddresses moves = new FormerAddresses();
+  private final MemberHistory history = new MemberHistory();
 
   @Test
   void copy_at_an_address_that_its_owner_has_left_is_outdated() {
@@ -51,7 +52,7 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.freshness(cutOff);
     ClusterMember failed = new FakeMember("peer", Map.of(), ClusterMember.Status.FAILED);
-    MemberCopies copies = new MemberCopies(gossip.snapshot(), List.of(failed), "", moves);
+    MemberCopies copies = new MemberCopies(gossip.snapshot(), only(failed), "", history);
     ServiceEntry copy = copyAt("10.0.0.1");
 
     assertThat(copies.outdated("web")).rejects(copy);
@@ -128,7 +129,11 @@ final class MemberCopiesTest {
     for (ServiceInstance.Builder original : originals) {
       gossip.put(ServiceEntry.of(original.build(), owner));
     }
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history);
+  }
+
+  private static Function<String, Optional<ClusterMember>> only(ClusterMember member) {
+    return name -> Optional.of(member).filter(one -> one.name().equals(name));
   }
 
   private static ServiceView view(ServiceEntry... copies) {
@@ -161,7 +166,7 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(NodeEntry.builder("peer", "10.0.0.1", "dc1").build());
     gossip.freshness(freshness);
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history);
   }
 
   private static PreparedQueryResult selecting(ServiceEntry entry) {
@@ -173,8 +178,8 @@ final class MemberCopiesTest {
     SnapshotBuilder gossip = new SnapshotBuilder();
     gossip.putNode(owner);
     gossip.put(ServiceEntry.of(WEB.toBuilder().node("peer").build(), owner));
-    moves.update(List.of(owner), MEMBERS);
-    return new MemberCopies(gossip.snapshot(), MEMBERS, "", moves).outdated("web");
+    history.update(owner);
+    return new MemberCopies(gossip.snapshot(), MEMBERS, "", history).outdated("web");
   }
 
   private static ServiceEntry copyAt(String address) {

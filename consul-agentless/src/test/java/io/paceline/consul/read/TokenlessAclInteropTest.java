@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,9 +48,11 @@ final class TokenlessAclInteropTest {
     }
   }
 
-  private static ConsulNames readNames(ServerGroup servers) throws ConsulException {
+  private static ConsulNames readNames(ServerGroup servers) {
     ConsulNames names = new ConsulNames(ServiceNameStore.NONE);
-    new NameList(servers, names, () -> {}).read();
+    CompletableFuture<Void> read = new CompletableFuture<>();
+    servers.driver().execute(() -> new NameList(servers, names, () -> read.complete(null)));
+    assertThat(read).succeedsWithin(Duration.ofSeconds(60));
     return names;
   }
 }

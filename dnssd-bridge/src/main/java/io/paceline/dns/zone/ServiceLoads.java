@@ -1,7 +1,5 @@
 package io.paceline.dns.zone;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
-
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
@@ -44,9 +42,14 @@ public final class ServiceLoads {
     await("local " + service, catalog.load(service, Scope.LOCAL), needed);
   }
 
+  /** As {@link #start}, for all services and nodes of the local datacenter. */
+  void startAllLocal(boolean needed) {
+    await("all local", catalog.loadAll(Scope.LOCAL), needed);
+  }
+
   /** Loads all services and nodes of the linked datacenters. */
   void startAllLinked() {
-    await("all linked", catalog.load(ALL, Scope.LINKED), true);
+    await("all linked", catalog.loadAll(Scope.LINKED), true);
   }
 
   boolean canForward() {

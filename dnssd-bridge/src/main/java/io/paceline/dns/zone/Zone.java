@@ -1,7 +1,5 @@
 package io.paceline.dns.zone;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
-
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
@@ -58,14 +56,14 @@ interface Zone {
 
     /** Makes the result depend on the lists of all nodes and services. */
     void dependOnLists() {
-      loads.startLocal(ALL, catalog.freshness().isUnknown());
+      loads.startAllLocal(catalog.freshness().isUnknown());
       read.add(catalog.freshness());
     }
 
     /** Makes the result depend on the members of the pool, which need not be loaded. */
     void dependOnSources() {
       if (catalog.sourceFreshness().isUnknown()) {
-        loads.startLocal(ALL, true);
+        loads.startAllLocal(true);
       }
       read.add(catalog.sourceFreshness());
     }

@@ -1,7 +1,5 @@
 package io.paceline.http.catalog;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
-
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.snapshot.Failover;
@@ -31,8 +29,22 @@ public final class ImportingReads {
 
   /** For a read that may show any service of the datacenter in {@code ?dc=}. */
   public HttpHandler ofAll(HttpHandler read) {
-    return call ->
-        asksForLinked(call) ? importing(ALL, Scope.LINKED, call, read) : local(ALL, call, read);
+    return call -> {
+      Scope scope = asksForLinked(call) ? Scope.LINKED : Scope.LOCAL;
+      CompletableFuture<Void> loaded = agent.services().loadAll(scope);
+      boolean known = scope == Scope.LOCAL && !agent.catalog().freshness().isUnknown();
+      CompletionStage<HttpReply> reply = after(known ? Futures.DONE : loaded, call, read);
+      if (!call.has("index")) {
+        return reply;
+      }
+      if (scope == Scope.LINKED) { // as for one service, an import may begin while it is held
+        reply =
+            reply.exceptionallyCompose(
+                unknown -> after(agent.services().loadAll(scope), call, read));
+      }
+      Subscription retained = agent.services().retainAll(scope);
+      return reply.whenComplete((done, failure) -> retained.close());
+    };
   }
 
   /** For a read of the services in {@code ?service=}; without that parameter, of all. */

@@ -1,7 +1,5 @@
 package io.paceline.http.changes;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
-
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
@@ -70,7 +68,9 @@ public final class ChangesApi {
     String service = call.parameter("service").orElse("");
     Subscription retained =
         topics.contains(ChangeFeed.Topic.SERVICES)
-            ? services.retain(service.isEmpty() ? ALL : service, Scope.LOCAL)
+            ? (service.isEmpty()
+                ? services.retainAll(Scope.LOCAL)
+                : services.retain(service, Scope.LOCAL))
             : () -> {};
     HttpStream stream =
         new HttpStream(

@@ -1,5 +1,6 @@
 package io.paceline.http.cluster;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
@@ -81,7 +82,11 @@ public final class MembersApi {
   }
 
   static String leader(LocalAgent agent, GossipNode node) {
-    return agent.catalog().sourceFreshness().isCurrent() ? address(node.localMember()) : "";
+    Freshness sources = agent.catalog().sourceFreshness();
+    // Beside Consul, only gossip can be partial, and Consul's leader does not depend on it.
+    boolean withConsul = agent.services().source().forwardedLookups().isPresent();
+    boolean hasLeader = sources.isCurrent() || (withConsul && sources.isPartial());
+    return hasLeader ? address(node.localMember()) : "";
   }
 
   private HttpReply peers(HttpCall call) {

@@ -1,7 +1,5 @@
 package io.paceline.benchmarks.consul;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
-
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceCatalog;
@@ -83,7 +81,7 @@ public final class CatalogReaders {
     }
     member.register("app", 8080);
     if (kind.equals("all")) {
-      CatalogFront.of(member.catalog()).retain(ALL, Scope.LOCAL);
+      CatalogFront.of(member.catalog()).retainAll(Scope.LOCAL);
     }
     return service -> watch(member.catalog(), service);
   }

@@ -112,7 +112,7 @@ final class CatalogFrontTest {
     world.put("dc2", ServiceInstance.builder("db").port(80));
     CatalogFront linked = world.over(source);
 
-    assertThat(linked.load(CatalogSource.ALL, Scope.LINKED)).isDone();
+    assertThat(linked.loadAll(Scope.LINKED)).isDone();
     assertThat(source.wasRequested()).isFalse();
     assertThat(linked.load("web", Scope.LOCAL)).isDone();
     assertThat(source.wasRequested()).isTrue();

@@ -1,0 +1,54 @@
+package io.paceline.consul.merge;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.consul.cluster.ClusterMember;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What the members were before their present state, as far as it makes their nodes in Consul
+ * outdated. One thread updates, and any thread may read.
+ */
+final class MemberHistory {
+  private final Map<String, String> address = new HashMap<>();
+  private final Map<String, String> formerAddress = new ConcurrentHashMap<>();
+  private final Set<String> haveRegistered = ConcurrentHashMap.newKeySet();
+
+  /** Records the address of a member's node in gossip. */
+  void update(NodeEntry node) {
+    String before = address.put(node.name(), node.address());
+    if (before != null && !before.equals(node.address())) {
+      formerAddress.put(node.name(), before);
+    }
+  }
+
+  /** Records whether a member registers in Consul, or forgets it if it has been reaped. */
+  void update(ClusterMember member) {
+    if (member.status() == ClusterMember.Status.REAPED) {
+      forget(member.name());
+    } else if (MemberCopies.registers(member)) {
+      haveRegistered.add(member.name());
+    }
+  }
+
+  void forget(String member) {
+    address.remove(member);
+    formerAddress.remove(member);
+    haveRegistered.remove(member);
+  }
+
+  /**
+   * Returns whether the member had this address before its present one. Any other address of its
+   * node in Consul may be intended.
+   */
+  boolean hasLeft(String member, String formerly) {
+    return formerly.equals(formerAddress.get(member));
+  }
+
+  /** Returns whether the member has registered in Consul, even if it now runs without Consul. */
+  boolean hasRegistered(String member) {
+    return haveRegistered.contains(member);
+  }
+}

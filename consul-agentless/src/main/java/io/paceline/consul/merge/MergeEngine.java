@@ -1,0 +1,349 @@
+package io.paceline.consul.merge;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ExpectedAnswer;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ConsulDriver;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.merge.Ownership.Owner;
+import io.paceline.consul.read.ConsulSource;
+import io.paceline.consul.read.NameList;
+import io.paceline.validation.Names;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the gossip catalog with Consul's (ADR 125).
+ *
+ * <p>{@link Ownership} says which catalog answers for a service. A member's instance of one of
+ * Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em> that the
+ * member has written to Consul. Gossip knows of a change first, but only Consul has ACLs. So
+ * <b>gossip may take an instance out of Consul's answer, but never put one in; where the two differ
+ * in any other way for longer than a write takes, the answer is not current</b>. {@link
+ * MemberCopies} compares the two, and docs/reference/consul.md has the table of all cases.
+ *
+ * <p>A source that is away casts doubt only on the names that it may have.
+ *
+ * <p>A merge visits only the services that have changed in a source, and those of the members that
+ * have changed. It visits all of them only when the freshness of a whole source changes.
+ *
+ * <p>The engine has no clock and no thread. It belongs to the thread of a {@link ConsulDriver},
+ * except for the methods that say otherwise.
+ */
+final class MergeEngine {
+  private static final Freshness OWNER_UNKNOWN =
+      Cause.NOT_LOADED.unknown("the names of Consul's services are not known");
+  private static final Freshness NOT_WRITTEN =
+      Cause.NOT_WRITTEN.unknown("a member has an instance that has not reached Consul");
+  private static final CatalogSnapshot EMPTY = new SnapshotBuilder().snapshot();
+
+  private final Cluster peers;
+  private final CatalogSource gossip;
+  private final ConsulSource consul;
+  private final Ownership ownership;
+  private final String cluster;
+  private final MemorySource published;
+  private final ConsulDriver driver;
+  private final long startedAt;
+  private final Alarm overdue;
+
+  private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final MergedNodes nodes = new MergedNodes();
+  private final ServicesByMember byMember = new ServicesByMember();
+  private final MemberHistory history = new MemberHistory();
+  private final PendingWrites pending = new PendingWrites();
+  private final AwaitedCopies awaited = new AwaitedCopies();
+
+  /** The services that the next merge has to visit. */
+  private final Set<String> changed = new TreeSet<>(Names.ORDER);
+
+  /** What the builder has of each service that has instances in a source. */
+  private final Map<String, ServiceView> shown = new TreeMap<>(Names.ORDER);
+
+  /** The services that gossip has, and that Consul is not known to have. */
+  private final Set<String> unclaimed = new TreeSet<>(Names.ORDER);
+
+  /** Settled when the first list of names is merged. */
+  private final ExpectedAnswer firstNames = new ExpectedAnswer();
+
+  private @Nullable NameList nameList;
+  private CatalogSnapshot originals = EMPTY;
+  private CatalogSnapshot inConsul = EMPTY;
+  private boolean closed;
+
+  /** The sum of the versions of both catalogs in the published snapshot. */
+  private volatile long mergedVersions = -1;
+
+  /** Creates the engine on any thread, and publishes a snapshot that knows nothing. */
+  MergeEngine(
+      Cluster peers,
+      CatalogSource gossip,
+      ConsulSource consul,
+      Ownership ownership,
+      String cluster,
+      MemorySource published) {
+    this.peers = peers;
+    this.gossip = gossip;
+    this.consul = consul;
+    this.ownership = ownership;
+    this.cluster = cluster;
+    this.published = published;
+    this.driver = consul.servers().driver();
+    this.startedAt = driver.nanoTime();
+    this.overdue = new Alarm(driver, this::onWriteOverdue);
+    SnapshotBuilder nothing = new SnapshotBuilder();
+    nothing.freshness(OWNER_UNKNOWN);
+    published.publish(nothing.snapshot());
+  }
+
+  void start() {
+    if (ownership.showsGossip()) {
+      nameList = new NameList(consul.servers(), ownership.names(), this::onNames);
+    }
+  }
+
+  /** Records that Consul's next snapshot may have another view of the service. */
+  void onCopiesChanged(String service) {
+    changed.add(service);
+  }
+
+  void onMemberChanged(ClusterMember member) {
+    changed.addAll(byMember.of(member.name()));
+    history.update(member);
+  }
+
+  private void onNames() {
+    changed.addAll(unclaimed);
+    merge();
+  }
+
+  private void onWriteOverdue() {
+    changed.addAll(pending.services());
+    merge();
+  }
+
+  /** Returns whether a source has changed since the last merge. Any thread may call it. */
+  boolean isBehind() {
+    return mergedVersions < gossip.snapshot().version() + consul.snapshot().version();
+  }
+
+  /** Returns whether a short wait may make a service known. Any thread may call it. */
+  boolean isAboutToKnow(String service) {
+    return firstNames.isPending() || isBehind() || awaited.isPending(service);
+  }
+
+  /** Returns a comparison with gossip as it is now. Any thread may call it. */
+  MemberCopies copies() {
+    return new MemberCopies(gossip.snapshot(), peers::member, cluster, history);
+  }
+
+  /** Merges what has changed, and publishes the result. */
+  void merge() {
+    if (closed) {
+      return;
+    }
+    takeSnapshots();
+    MemberCopies copies = new MemberCopies(originals, peers::member, cluster, history);
+    for (String service : changed) {
+      mergeService(service, copies);
+    }
+    changed.clear();
+    CatalogSnapshot inGossip = ownership.showsGossip() ? originals : EMPTY;
+    nodes.update(inGossip, inConsul, builder);
+    pending.untilNextOverdue(driver.nanoTime()).ifPresent(left -> overdue.set(left.toNanos()));
+    boolean hasNames = nameList == null || nameList.hasResponse();
+    if (nameList != null) {
+      nameList.setContested(!unclaimed.isEmpty());
+    }
+    published.publish(
+        new MergedSnapshot(
+            published.snapshot().version() + 1,
+            builder.snapshot(),
+            inGossip,
+            inConsul,
+            ownership,
+            withoutVeto(inGossip.freshness()).and(inConsul.freshness()),
+            withoutVeto(inGossip.sourceFreshness())
+                .and(inConsul.sourceFreshness())
+                .and(
+                    hasNames || ownership.names().isComplete() ? Freshness.CURRENT : OWNER_UNKNOWN),
+            peers.localName()));
+    mergedVersions = originals.version() + inConsul.version();
+    if (hasNames) {
+      firstNames.settle();
+    }
+    published.notifyListeners(); // fewer answers may be pending now
+  }
+
+  /** A member that cannot find its cluster still has all of Consul's part of the catalog. */
+  private Freshness withoutVeto(Freshness ofGossip) {
+    return ofGossip.isUnknown() && !Cause.LOADING.explains(ofGossip)
+        ? Cause.UNAVAILABLE.partial(startedAt, ofGossip.reason())
+        : ofGossip;
+  }
+
+  /** Reads both sources, and notes the services that their changes may affect. */
+  private void takeSnapshots() {
+    CatalogSnapshot gossipBefore = originals;
+    CatalogSnapshot consulBefore = inConsul;
+    originals = gossip.snapshot();
+    inConsul = consul.snapshot();
+    for (Difference<NodeEntry> node : Difference.ofNodes(gossipBefore.nodes(), originals.nodes())) {
+      changed.addAll(byMember.of(node.latest().name()));
+      if (node.after() != null) {
+        history.update(node.latest());
+      } else if (peers.member(node.latest().name()).isEmpty()) {
+        history.forget(node.latest().name());
+      }
+    }
+    for (Difference<ServiceView> view :
+        Difference.ofServices(gossipBefore.services(), originals.services())) {
+      onOriginalsChanged(view);
+    }
+    Difference.ofServices(gossipBefore.unknownServices(), originals.unknownServices())
+        .forEach(view -> changed.add(view.latest().service()));
+    if (!gossipBefore.freshness().equals(originals.freshness())
+        || !consulBefore.freshness().equals(inConsul.freshness())
+        || !consulBefore.sourceFreshness().equals(inConsul.sourceFreshness())) {
+      changed.addAll(shown.keySet());
+      inConsul.services().forEach(view -> changed.add(view.service()));
+    }
+  }
+
+  private void onOriginalsChanged(Difference<ServiceView> view) {
+    String service = view.latest().service();
+    changed.add(service);
+    if (ownership.of(service) != Owner.GOSSIP
+        && !inConsul.service(service).freshness().isUnknown()
+        && !Difference.ofService(view.before(), view.after()).isEmpty()) {
+      consul.expectChange(service);
+    }
+  }
+
+  private void mergeService(String service, MemberCopies copies) {
+    ServiceView ours = originals.service(service);
+    ServiceView theirs = inConsul.service(service);
+    if (nameList != null && !theirs.isEmpty()) {
+      nameList.add(service); // sooner than the next list
+    }
+    Owner owner = ownership.of(service);
+    boolean compared = owner == Owner.CONSUL || owner == Owner.BOTH;
+    byMember.set(service, compared ? copies.owners(ours, theirs) : Set.of());
+    if (compared || ours.isEmpty()) {
+      unclaimed.remove(service);
+    } else {
+      unclaimed.add(service);
+    }
+    boolean hiddenInGossip = !ownership.showsGossip() && !copies.areExpected(service);
+    if (theirs.isEmpty() && (ours.isEmpty() || hiddenInGossip)) {
+      forget(service);
+      return;
+    }
+    ServiceView merged =
+        switch (owner) {
+          case BOTH -> union(ours, theirs, copies);
+          case CONSUL -> corrected(theirs, copies);
+          case GOSSIP -> isConsulAway() ? ours : withDoubt(ours, theirs.freshness());
+          case UNKNOWN -> ServiceView.of(service, List.of(), OWNER_UNKNOWN);
+        };
+    show(service, merged);
+    awaited.update(
+        service, merged.freshness().equals(NOT_WRITTEN) && theirs.freshness().isCurrent());
+  }
+
+  /** Consul lacked the name when it was last asked, and cannot be asked whether it has it now. */
+  private boolean isConsulAway() {
+    Freshness contact = inConsul.sourceFreshness();
+    return !contact.isCurrent() && !Cause.NOT_LOADED.explains(contact);
+  }
+
+  /** Returns the instances of a shared service. For one that is in both catalogs, gossip wins. */
+  private static ServiceView union(ServiceView ours, ServiceView theirs, MemberCopies copies) {
+    Predicate<ServiceEntry> outdated = copies.outdated(ours.service());
+    Set<String> known = new HashSet<>();
+    ours.entries().forEach(entry -> known.add(InstanceIdentity.ofGossip(entry).key()));
+    Set<ServiceEntry> both = new TreeSet<>(ServiceView.ORDER);
+    for (ServiceEntry entry : theirs.entries()) {
+      if (!outdated.test(entry) && known.add(copies.identityOf(entry).key())) {
+        both.add(entry);
+      }
+    }
+    both.addAll(ours.entries());
+    return ServiceView.of(
+        ours.service(), List.copyOf(both), ours.freshness().and(theirs.freshness()));
+  }
+
+  /**
+   * Returns Consul's view with what gossip can correct. It is stale if a write is overdue.
+   *
+   * <p>A service that is left without an instance that takes calls, although a member has one, is
+   * unknown at once if Consul has a reason to be behind: after a start or an outage, or while it
+   * has outdated copies. At other times the difference is at first the usual round trip.
+   */
+  private ServiceView corrected(ServiceView theirs, MemberCopies copies) {
+    String service = theirs.service();
+    ServiceView kept = copies.corrected(theirs);
+    boolean current = theirs.freshness().isCurrent();
+    Freshness written =
+        pending.update(service, current ? copies.unwritten(kept) : Set.of(), driver.nanoTime());
+    boolean steady =
+        current
+            && kept.equals(theirs)
+            && published.snapshot().service(service).freshness().isCurrent();
+    return withDoubt(
+        kept,
+        !steady && copies.lackWhatMembersHave(kept)
+            ? NOT_WRITTEN
+            : copies.freshnessOfCorrection(theirs).and(written));
+  }
+
+  private static ServiceView withDoubt(ServiceView view, Freshness doubt) {
+    return view.withFreshness(view.freshness().and(doubt));
+  }
+
+  private void show(String service, ServiceView view) {
+    for (Difference<ServiceEntry> change : Difference.ofService(shown.put(service, view), view)) {
+      ServiceEntry entry = change.latest();
+      if (change.after() == null) {
+        builder.remove(service, entry.node().name(), entry.instance().id());
+      } else {
+        builder.put(entry);
+      }
+    }
+    builder.freshness(service, view.freshness());
+  }
+
+  private void forget(String service) {
+    if (shown.remove(service) != null) {
+      pending.forget(service);
+      awaited.update(service, false);
+      builder.replace(service, List.of());
+      builder.resetFreshness(service);
+    }
+  }
+
+  /** Ends the timers and requests. The last snapshot stays. */
+  void close() {
+    closed = true;
+    overdue.cancel();
+    if (nameList != null) {
+      nameList.close();
+    }
+  }
+}

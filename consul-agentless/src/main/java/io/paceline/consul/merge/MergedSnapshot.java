@@ -1,0 +1,83 @@
+package io.paceline.consul.merge;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.validation.Names;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The merged services and nodes. A name that neither source has is as fresh as the sources that may
+ * have it.
+ *
+ * @param freshness that of the lists of services and nodes
+ * @param self the name of the local member
+ */
+record MergedSnapshot(
+    long version,
+    CatalogSnapshot merged,
+    CatalogSnapshot gossip,
+    CatalogSnapshot consul,
+    Ownership ownership,
+    Freshness freshness,
+    Freshness sourceFreshness,
+    String self)
+    implements CatalogSnapshot {
+  /** Until Consul's list is loaded, another member may have taken the name of a node there. */
+  @Override
+  public Freshness nodeFreshness(String name) {
+    if (consul.node(name).isPresent()) {
+      return consul.nodeFreshness(name);
+    }
+    return Names.equal(name, self) && node(name).isPresent() ? Freshness.CURRENT : freshness;
+  }
+
+  @Override
+  public ServiceView service(String name) {
+    ServiceView view = merged.service(name);
+    if (!view.isEmpty()) {
+      return view;
+    }
+    ServiceView inGossip = gossip.service(name);
+    ServiceView inConsul = consul.service(name);
+    if (!inGossip.isEmpty() || !inConsul.isEmpty()) {
+      return view;
+    }
+    // While gossip loads, a member may turn out to have an instance that Consul lacks.
+    boolean needsGossip =
+        ownership.of(name) != Ownership.Owner.CONSUL
+            || Cause.LOADING.explains(inGossip.freshness());
+    Freshness ofGossip = needsGossip ? inGossip.freshness() : Freshness.CURRENT;
+    return view.withFreshness(ofGossip.and(inConsul.freshness()).and(view.freshness()));
+  }
+
+  @Override
+  public Collection<ServiceView> services() {
+    return merged.services();
+  }
+
+  @Override
+  public Collection<ServiceView> unknownServices() {
+    Set<String> names = new TreeSet<>(Names.ORDER);
+    for (CatalogSnapshot source : List.of(merged, gossip, consul)) {
+      source.unknownServices().forEach(view -> names.add(view.service()));
+    }
+    return names.stream().map(this::service).filter(ServiceView::isUnknown).toList();
+  }
+
+  @Override
+  public Optional<NodeEntry> node(String name) {
+    return consul.node(name).or(() -> gossip.node(name));
+  }
+
+  @Override
+  public Collection<NodeEntry> nodes() {
+    return merged.nodes();
+  }
+}

@@ -1,0 +1,41 @@
+package io.paceline.consul.merge;
+
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.consul.read.ConsulNames;
+
+/**
+ * Decides which catalog answers for a service (ADR 27). Consul's ACLs say who may register an
+ * instance, and gossip has none, so a name that Consul has had is Consul's alone. Thread-safe.
+ *
+ * @param showsGossip whether any service comes from gossip
+ */
+record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) {
+  /** The catalog that has the instances of a service. */
+  enum Owner {
+    BOTH,
+    CONSUL,
+    GOSSIP,
+    /** It may be Consul, because the names of its services are not known. */
+    UNKNOWN
+  }
+
+  Owner of(String service) {
+    if (shared.contains(service)) {
+      return Owner.BOTH;
+    }
+    boolean complete = names.isComplete(); // first: the list may arrive between the two reads
+    if (!showsGossip || names.contains(service)) {
+      return Owner.CONSUL;
+    }
+    return complete ? Owner.GOSSIP : Owner.UNKNOWN;
+  }
+
+  /** Any member can link another datacenter, so a service fails over only if gossip may have it. */
+  Failover.Permission failover(String service) {
+    return switch (of(service)) {
+      case BOTH, GOSSIP -> Failover.Permission.ALLOWED;
+      case CONSUL -> Failover.Permission.DENIED;
+      case UNKNOWN -> Failover.Permission.UNKNOWN;
+    };
+  }
+}

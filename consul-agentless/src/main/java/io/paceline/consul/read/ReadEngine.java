@@ -1,0 +1,325 @@
+package io.paceline.consul.read;
+
+import static io.paceline.catalog.source.CatalogSource.ALL;
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.read.CatalogPart.Result;
+import io.paceline.ratelimit.Backoff;
+import io.paceline.validation.Names;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a copy of the part of Consul's catalog that the clients use (ADR 77 and 125).
+ *
+ * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
+ * needs the lists, one query for everything replaces them. The {@link ServerMonitor} selects the
+ * server and finds out how current it is, and the {@link QueryScheduler} shares the connections. A
+ * result goes to the {@link SnapshotPublisher} as soon as the {@link SessionWatch} knows whether
+ * the owners of its instances still run.
+ *
+ * <p>A response causes work only for its own query. Once a second, the engine also ends the queries
+ * that have become idle and lets the results age. It has no clock and no thread: it belongs to the
+ * thread of a {@link ConsulDriver}.
+ */
+final class ReadEngine {
+  /** The idle time of a name that Consul does not have, while some names have to be polled. */
+  private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
+
+  private static final Duration TICK_MAX = Duration.ofSeconds(1);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+
+  private final ServerGroup servers;
+  private final ConsulCatalogConfig config;
+  private final Interest interest;
+  private final MemorySource published;
+  private final List<String> configured;
+  private final AtomicLong waitMillis;
+  private final ServerMonitor monitor;
+  private final QueryScheduler scheduler;
+  private final SessionWatch sessions;
+  private final SnapshotPublisher publisher;
+  private final QueryFollower.Context context;
+  private final Alarm tick;
+  private final Alarm update;
+  private final Map<String, QueryFollower> running = new LinkedHashMap<>();
+  private final Set<String> withNewVerdict = new TreeSet<>();
+  private ConsulAddress server;
+  private boolean wasInContact;
+  private boolean everythingWanted;
+  private boolean started; // whether the configured services have arrived
+
+  /** Creates the engine, and starts following the configured services. */
+  ReadEngine(
+      ServerGroup servers, ConsulCatalogConfig config, Interest interest, MemorySource published) {
+    this.servers = servers;
+    this.config = config;
+    this.interest = interest;
+    this.published = published;
+    this.configured =
+        config.followAll()
+            ? List.of(ALL)
+            : config.services().stream().filter(OneService::canRead).map(Names::lowerCase).toList();
+    this.waitMillis = new AtomicLong(servers.config().blockingQueryWait().toMillis());
+    this.tick = new Alarm(servers.driver(), this::onTick);
+    this.update = new Alarm(servers.driver(), this::update);
+    this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
+    this.scheduler = new QueryScheduler(servers, monitor);
+    this.sessions = new SessionWatch(servers, monitor, waitMillis, this::onVerdict);
+    this.publisher = new SnapshotPublisher(published, sessions::corrected);
+    this.context =
+        new QueryFollower.Context(
+            servers.driver(), monitor, scheduler, new ReconnectJitter(servers.random()));
+    this.server = monitor.server();
+    configured.forEach(interest::onWatch);
+    monitor.probe();
+    tick.set(0);
+  }
+
+  /** Starts following a name that a client has just asked for, unless it is followed already. */
+  void onWanted(String name) {
+    if (!running.containsKey(name) && !isCovered(name)) {
+      update.setNoLaterThan(0);
+    } else if (settle(name)) {
+      published.notifyListeners();
+    }
+  }
+
+  /** Reads a polled service soon, because it is about to change. */
+  void onChangeExpected(String name) {
+    QueryFollower query = running.get(name);
+    if (query != null) {
+      scheduler.onActive(query);
+    }
+  }
+
+  void overlay(@Nullable OwnInstances own) {
+    publisher.overlay(own);
+    publish();
+  }
+
+  SessionWatch sessions() {
+    return sessions;
+  }
+
+  SnapshotPublisher publisher() {
+    return publisher;
+  }
+
+  private void onTick() {
+    Duration length = Collections.min(List.of(TICK_MAX, monitor.interval()));
+    tick.set(length.toNanos());
+    update();
+    scheduler.onTick(length);
+  }
+
+  private void onProbed() {
+    followSelectedServer();
+    LeaderContact probed = monitor.contact();
+    for (QueryFollower query : running.values()) {
+      if (probed != null && !scheduler.isOverdue(query)) {
+        query.onProbe(probed);
+      }
+      if (monitor.isInContact() && !wasInContact) {
+        query.retryNow();
+      }
+    }
+    wasInContact = monitor.isInContact();
+    sessions.onProbed();
+    update();
+  }
+
+  private void followSelectedServer() {
+    if (!server.equals(monitor.server())) {
+      server = monitor.server();
+      running.values().forEach(QueryFollower::leaveServer);
+    }
+  }
+
+  private void onVerdict(String query) {
+    withNewVerdict.add(query);
+    update.setNoLaterThan(0);
+  }
+
+  private void onResponse(String name, QueryFollower query) {
+    followSelectedServer();
+    boolean first = publisher.result(name) == null;
+    show(name, query);
+    if (name.equals(ALL)) {
+      update(); // it may replace other queries
+      return;
+    }
+    if (first && running.containsKey(ALL)) {
+      update.setNoLaterThan(0); // it may be the last successor of the query for everything
+    }
+    publish();
+    if (settle(name)) {
+      published.notifyListeners();
+    }
+  }
+
+  /** Makes the running queries match the interest, and publishes what they know. */
+  private void update() {
+    update.cancel();
+    running.forEach(this::show);
+    withNewVerdict.forEach(publisher::refresh);
+    withNewVerdict.clear();
+    Set<String> wanted = wanted();
+    Set<String> needed = neededQueries(wanted);
+    for (String name : List.copyOf(running.keySet())) {
+      if (!needed.contains(name)) {
+        end(name);
+      }
+    }
+    for (String name : needed) {
+      if (!running.containsKey(name)) {
+        follow(name);
+      }
+    }
+    publish();
+    boolean anySettled = false;
+    for (String name : wanted) {
+      anySettled |= settle(name);
+    }
+    if (anySettled) {
+      published.notifyListeners();
+    }
+  }
+
+  private Set<String> wanted() {
+    if (running.size() >= QueryScheduler.SLOTS) {
+      // Typing errors and search domains must not take the slots of services that exist.
+      CatalogSnapshot shown = published.snapshot();
+      interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
+    }
+    Set<String> names = interest.names();
+    if (monitor.isOutage()) { // what expired now could not be read again
+      running.keySet().stream().filter(this::hasInstances).forEach(names::add);
+    }
+    everythingWanted = names.contains(ALL);
+    return names;
+  }
+
+  private boolean hasInstances(String name) {
+    Result result = publisher.result(name);
+    return result != null && !result.entries().isEmpty();
+  }
+
+  /** A query ends only when its successors can answer, so that no wanted service is forgotten. */
+  private Set<String> neededQueries(Set<String> wanted) {
+    Set<String> needed = new LinkedHashSet<>(wanted);
+    boolean awaitsEverything = config.followAll() && !hasResult(ALL);
+    needed.removeIf(name -> !name.equals(ALL) && (awaitsEverything || isCovered(name)));
+    if (hasResult(ALL) && !wanted.stream().allMatch(this::canReplaceEverything)) {
+      needed.add(ALL);
+    }
+    return needed;
+  }
+
+  /**
+   * Returns whether the query for everything answers for a service as well as a query of its own
+   * would. It does not if ACLs may have hidden the service, or if only that large query fails.
+   */
+  private boolean isCovered(String name) {
+    QueryFollower all = running.get(ALL);
+    return everythingWanted
+        && all != null
+        && publisher.everythingCovers(name)
+        && !(all.isFailing() && monitor.isInContact() && !all.freshness().isCurrent());
+  }
+
+  private boolean canReplaceEverything(String name) {
+    return hasResult(name) || (isFailing(name) && monitor.isInContact());
+  }
+
+  private void follow(String name) {
+    CatalogPart part = name.equals(ALL) ? new AllServices(servers) : new OneService(name, servers);
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    BlockingQuery rules =
+        new BlockingQuery(
+            part.path(), config, servers.config(), waitMillis, backoff, servers.nanoTime());
+    QueryFollower query =
+        new QueryFollower(context, part, rules, changed -> onResponse(name, changed));
+    running.put(name, query);
+    query.start();
+    show(name, query);
+  }
+
+  private void end(String name) {
+    QueryFollower query = requireNonNull(running.remove(name));
+    query.close();
+    scheduler.remove(query);
+    sessions.track(name, List.of());
+    publisher.forget(name);
+    if (name.equals(ALL)) {
+      running.forEach(this::show);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each response is a new object
+  private void show(String name, QueryFollower query) {
+    Result result = query.result();
+    if (result == null && hasResult(ALL)) {
+      publisher.forget(name);
+    } else if (result == null
+        || result == publisher.result(name)
+        || sessions.track(name, result.entries())) {
+      publisher.show(name, result, query.freshness());
+    }
+  }
+
+  /** Ends the wait of the lookups of a name, if its answer is there or cannot be expected. */
+  private boolean settle(String name) {
+    // One failure is no reason to give up: the query is repeated at another server.
+    boolean hopeless = (isFailing(name) || isFailing(ALL)) && monitor.isOutage();
+    return (hasResult(name) || isCovered(name) || hopeless) && interest.settle(name);
+  }
+
+  private void publish() {
+    started = started || hasResult(ALL) || configured.stream().allMatch(this::hasResult);
+    LeaderContact contact = monitor.contact();
+    if (contact == null || !started) {
+      Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.NOT_LOADED;
+      publisher.publish(cause.unknown(LeaderContact.NO_RESPONSE));
+    } else {
+      publisher.publish(
+          monitor.corrected(
+              contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE)));
+    }
+  }
+
+  private boolean hasResult(String name) {
+    return publisher.result(name) != null;
+  }
+
+  private boolean isFailing(String name) {
+    QueryFollower query = running.get(name);
+    return query != null && query.isFailing();
+  }
+
+  /** Ends all requests and timers. What was published stays. */
+  void close() {
+    running.values().forEach(QueryFollower::close);
+    scheduler.close();
+    sessions.close();
+    monitor.close();
+    tick.cancel();
+    update.cancel();
+  }
+}

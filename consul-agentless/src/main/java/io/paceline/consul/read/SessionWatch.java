@@ -1,0 +1,338 @@
+package io.paceline.consul.read;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.json.SessionJson;
+import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.validation.Names;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the Paceline nodes that Consul shows as passing although their session has ended.
+ *
+ * <p>Older servers change no check when a session ends, and there may be no process that marks the
+ * node. So while the catalog shows such a node, one blocking query follows the list of sessions. If
+ * that list lacks the node's session, a read of that node's sessions decides: the list may be older
+ * than the node, and ACLs may have hidden the session. Consul says whether it has hidden anything,
+ * so the token needs no right to read sessions.
+ *
+ * <p>A node counts as alive if Consul cannot be asked. This class belongs to the driver's thread.
+ */
+final class SessionWatch {
+  private static final Logger log = LoggerFactory.getLogger(SessionWatch.class);
+
+  /** The list changes with every lock in the datacenter, so it is not read again at once. */
+  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** Lengthens that pause for each node that had to be read. */
+  private static final long PAUSE_PER_NODE_NANOS = Duration.ofMillis(50).toNanos();
+
+  private enum Verdict {
+    /** No response has arrived yet. */
+    NONE,
+    /** Gossip sees the member, so its session does not matter. */
+    MEMBER_ALIVE,
+    ALIVE,
+    ENDED
+  }
+
+  private record Key(String node, String session) {
+    static Key of(SessionJson session) {
+      return new Key(Names.lowerCase(session.node()), session.name());
+    }
+  }
+
+  /** A node whose liveness depends on a session. */
+  private static final class Owner {
+    final Key key;
+    final NodeEntry node;
+    final Set<String> queries = new TreeSet<>();
+    Verdict verdict = Verdict.NONE;
+
+    Owner(Key key, NodeEntry node) {
+      this.key = key;
+      this.node = node;
+    }
+  }
+
+  private final ServerGroup servers;
+  private final ServerMonitor monitor;
+  private final AtomicLong waitMillis;
+  private final Consumer<String> onVerdict;
+  private final Alarm nextList;
+  private final Map<Key, Owner> owners = new LinkedHashMap<>();
+  private final Map<String, Set<Owner>> byQuery = new HashMap<>();
+  private final Set<Owner> toRead = new LinkedHashSet<>();
+  private Predicate<NodeEntry> hasLiveMember = node -> false;
+  private Pending<ConsulResponse> listRead = closed();
+  private Pending<Boolean> nodeRead = closed();
+
+  /** The sessions in the last list. It is null until the first request has ended. */
+  private @Nullable Set<Key> listed;
+
+  private BlockingQuery.ConsulIndex index = BlockingQuery.ConsulIndex.START;
+  private int serverFailures;
+
+  /**
+   * Creates a watch that sends no request until it is needed.
+   *
+   * @param onVerdict receives the name of each query that must be shown again, or may now be shown
+   */
+  SessionWatch(
+      ServerGroup servers,
+      ServerMonitor monitor,
+      AtomicLong waitMillis,
+      Consumer<String> onVerdict) {
+    this.servers = servers;
+    this.monitor = monitor;
+    this.waitMillis = waitMillis;
+    this.onVerdict = onVerdict;
+    this.nextList = new Alarm(servers.driver(), this::readList);
+  }
+
+  private static <T> Pending<T> closed() {
+    Pending<T> none = new Pending<>();
+    none.cancel();
+    return none;
+  }
+
+  /** Sets which nodes belong to members that are known to run. */
+  void trust(Predicate<NodeEntry> nodes) {
+    hasLiveMember = nodes;
+  }
+
+  /**
+   * Sets the instances that a query has found.
+   *
+   * @return whether it is known for all of them whether their session has ended
+   */
+  boolean track(String query, List<ServiceEntry> entries) {
+    Set<Owner> now = new LinkedHashSet<>();
+    for (ServiceEntry entry : entries) {
+      if (unbackedLiveness(entry).isPresent()) {
+        now.add(owners.computeIfAbsent(keyOf(entry), key -> new Owner(key, entry.node())));
+      }
+    }
+    Set<Owner> before = now.isEmpty() ? byQuery.remove(query) : byQuery.put(query, now);
+    for (Owner owner : before == null ? Set.<Owner>of() : before) {
+      if (!now.contains(owner) && owner.queries.remove(query) && owner.queries.isEmpty()) {
+        owners.remove(owner.key);
+        toRead.remove(owner);
+      }
+    }
+    for (Owner owner : now) {
+      if (owner.verdict == Verdict.NONE) {
+        review(owner);
+      }
+      owner.queries.add(query);
+    }
+    return now.stream().noneMatch(owner -> owner.verdict == Verdict.NONE);
+  }
+
+  /** Returns the entry as a server that ties checks to sessions would show it. */
+  ServiceEntry corrected(ServiceEntry entry) {
+    Optional<CheckReport> liveness = unbackedLiveness(entry);
+    Owner owner = liveness.isEmpty() ? null : owners.get(keyOf(entry));
+    if (owner == null || owner.verdict != Verdict.ENDED) {
+      return entry;
+    }
+    CheckReport ended =
+        liveness.orElseThrow().toBuilder()
+            .status(HealthStatus.CRITICAL)
+            .output("the session has ended")
+            .build();
+    return ServiceEntry.of(entry.instance().toBuilder().putCheck(ended).build(), entry.node());
+  }
+
+  /** Returns the liveness check of a Paceline node, if it passes and no session backs it. */
+  private static Optional<CheckReport> unbackedLiveness(ServiceEntry entry) {
+    return MemberNode.registrant(entry.node())
+        .map(NodeIdentity::livenessId)
+        .flatMap(
+            id -> entry.instance().checks().stream().filter(one -> one.id().equals(id)).findFirst())
+        .filter(check -> check.status() != HealthStatus.CRITICAL)
+        .filter(check -> !check.type().equals("session"));
+  }
+
+  private static Key keyOf(ServiceEntry entry) {
+    String member = MemberNode.registrant(entry.node()).orElseThrow();
+    return new Key(Names.lowerCase(entry.node().name()), NodeIdentity.sessionName(member));
+  }
+
+  /** Follows the members and the selected server. Call it after each round of probes. */
+  void onProbed() {
+    if (serverFailures != monitor.failures()) { // the query may wait for an index that never comes
+      serverFailures = monitor.failures();
+      index = BlockingQuery.ConsulIndex.START;
+      if (listed != null && listRead.isOpen()) {
+        listRead.cancel();
+        readList();
+      }
+    }
+    for (Owner owner : owners.values()) {
+      if (hasLiveMember.test(owner.node) != (owner.verdict == Verdict.MEMBER_ALIVE)) {
+        review(owner);
+      }
+    }
+    if (owners.values().stream().allMatch(owner -> owner.verdict == Verdict.MEMBER_ALIVE)) {
+      close();
+    }
+  }
+
+  private void review(Owner owner) {
+    if (hasLiveMember.test(owner.node)) {
+      decide(owner, Verdict.MEMBER_ALIVE);
+      return;
+    }
+    if (owner.verdict == Verdict.MEMBER_ALIVE || (listed != null && listed.contains(owner.key))) {
+      decide(owner, Verdict.ALIVE);
+    }
+    if (listed == null) {
+      if (!listRead.isOpen()) {
+        readList();
+      }
+    } else if (!listed.contains(owner.key)) {
+      toRead.add(owner);
+      readNextNode();
+    }
+  }
+
+  private void decide(Owner owner, Verdict verdict) {
+    Verdict before = owner.verdict;
+    owner.verdict = verdict;
+    if (before == Verdict.NONE || (before == Verdict.ENDED) != (verdict == Verdict.ENDED)) {
+      owner.queries.forEach(onVerdict);
+    }
+  }
+
+  private void readList() {
+    Duration wait = Duration.ofMillis(waitMillis.get());
+    ConsulRequest request =
+        index.isStart()
+            ? get(servers.requestDeadline(), "session", "list")
+            : get(ConsulRequest.blockingDeadline(servers.config(), wait), "session", "list")
+                .with("index", Long.toString(index.value()))
+                .with("wait", wait.toMillis() + "ms");
+    listRead = servers.sendTo(monitor.server(), request.with(ReadConsistency.STALE));
+    listRead.onResult(this::onList, this::onListFailure);
+  }
+
+  private void onList(ConsulResponse response) {
+    try {
+      listed = response.asList(SessionJson.class).stream().map(Key::of).collect(toSet());
+    } catch (ConsulException e) {
+      onListFailure(e);
+      return;
+    }
+    index = index.next(response.headers().index());
+    for (Owner owner : owners.values()) {
+      if (owner.verdict != Verdict.ENDED || mayHide(response) || listed.contains(owner.key)) {
+        review(owner);
+      }
+    }
+    nextList.set(PAUSE_NANOS + toRead.size() * PAUSE_PER_NODE_NANOS);
+  }
+
+  private void onListFailure(ConsulException e) {
+    log.debug("could not list Consul's sessions; retrying: {}", e.getMessage());
+    index = BlockingQuery.ConsulIndex.START;
+    listed = listed == null ? Set.of() : listed;
+    owners.values().forEach(this::assumeAlive);
+    nextList.set(monitor.interval().toNanos());
+  }
+
+  private void assumeAlive(Owner owner) {
+    if (owner.verdict == Verdict.NONE) {
+      decide(owner, Verdict.ALIVE);
+    }
+  }
+
+  private void readNextNode() {
+    if (nodeRead.isOpen() || toRead.isEmpty()) {
+      return;
+    }
+    Owner owner = toRead.iterator().next();
+    // A server that has just restarted may not have applied its log yet.
+    boolean doubtful = monitor.hasFailedRecently() && monitor.isInContact();
+    nodeRead =
+        OneService.canRead(owner.node.name())
+            ? servers
+                .sendTo(
+                    monitor.server(),
+                    get(servers.requestDeadline(), "session", "node", owner.node.name())
+                        .with(doubtful ? ReadConsistency.CONSISTENT : ReadConsistency.STALE))
+                .map(response -> mayHide(response) || hasSession(response, owner))
+            : Pending.of(true);
+    nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
+  }
+
+  private static boolean hasSession(ConsulResponse response, Owner owner) throws ConsulException {
+    return response.asList(SessionJson.class).stream().map(Key::of).anyMatch(owner.key::equals);
+  }
+
+  private void onNode(Owner owner, boolean alive) {
+    boolean listedMeanwhile = listed != null && listed.contains(owner.key);
+    if (toRead.remove(owner) && owner.verdict != Verdict.MEMBER_ALIVE) {
+      decide(owner, alive || listedMeanwhile ? Verdict.ALIVE : Verdict.ENDED);
+    }
+    readNextNode();
+  }
+
+  /** The next list brings all of these nodes up again. */
+  private void onNodeFailure(ConsulException e) {
+    toRead.clear();
+    listRead.cancel();
+    onListFailure(e);
+  }
+
+  /** Consul reports filtering by ACLs only if the request has a token. */
+  private ConsulRequest get(Duration deadline, String... path) {
+    ConsulRequest request = ConsulRequest.get(deadline, path);
+    return hasToken() ? request : request.with(ConsulToken.ANONYMOUS);
+  }
+
+  private boolean mayHide(ConsulResponse response) {
+    return response.headers().filteredByAcls() || (!hasToken() && response.headers().defaultDeny());
+  }
+
+  private boolean hasToken() {
+    return servers.config().token().isPresent();
+  }
+
+  /** Ends all requests. They start again if another node needs them. */
+  void close() {
+    listRead.cancel();
+    nodeRead.cancel();
+    nextList.cancel();
+    toRead.clear();
+    listed = null;
+    index = BlockingQuery.ConsulIndex.START;
+  }
+}

@@ -1,0 +1,323 @@
+package io.paceline.consul.read;
+
+import static io.paceline.consul.read.ReadingProcess.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.Scope;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.model.VirtualDriver.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which requests a catalog sends, and what it says about its own knowledge, in virtual time. */
+final class ReadEngineTest {
+  private static final String EVERYTHING = "/internal/ui/nodes";
+  private static final int IDLE_SECONDS = 601;
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private ReadingProcess reader = new ReadingProcess(consul);
+
+  ReadEngineTest() {
+    put(consul, "web", 80);
+    put(consul, "db", 80);
+    reader.pass(1);
+  }
+
+  private int port(String service) {
+    return reader.shown(service).entries().get(0).instance().port();
+  }
+
+  private Subscription followEverything() {
+    Subscription lists = reader.catalog.retainAll(Scope.LOCAL);
+    reader.within(5, () -> reader.catalog.snapshot().freshness().isCurrent());
+    return lists;
+  }
+
+  private List<String> useServices(int count) {
+    List<String> names = IntStream.range(0, count).mapToObj(i -> "s" + i).toList();
+    names.forEach(name -> put(consul, name, 80));
+    names.forEach(name -> reader.catalog.retain(name, Scope.LOCAL));
+    reader.pass(30);
+    reader.driver.requests.clear();
+    return names;
+  }
+
+  @Test
+  void service_is_unknown_until_it_was_read() {
+    assertThat(reader.shown("other").isUnknown()).isTrue();
+
+    assertThat(reader.current("other").isAbsent()).isTrue();
+    assertThat(reader.shown("web").isUnknown()).as("not followed").isTrue();
+    assertThat(reader.catalog.snapshot().freshness().isUnknown()).as("the lists").isTrue();
+  }
+
+  @Test
+  void only_the_service_in_use_is_read_and_only_once_however_many_ask() {
+    reader.current("web");
+    reader.current("WEB");
+    put(consul, "db", 81);
+    put(consul, "web", 81);
+    reader.within(2, () -> port("web") == 81);
+    reader.pass(2);
+
+    assertThat(reader.driver.requests)
+        .allMatch(request -> request.matches("GET /v1/health/(service/web|node/_probe)\\?.*"));
+    assertThat(reader.driver.openRequests()).isOne();
+  }
+
+  @Test
+  void idle_catalog_with_ten_services_stays_current_with_eight_requests_a_minute() {
+    useServices(10);
+    boolean lapsed =
+        consul
+            .time()
+            .runUntil(() -> !reader.shown("s0").freshness().isCurrent(), Duration.ofMinutes(10));
+
+    assertThat(lapsed).isFalse();
+    assertThat(reader.driver.requests).hasSizeLessThanOrEqualTo(80);
+  }
+
+  @Test
+  void service_that_is_no_longer_used_becomes_unknown_but_a_watched_one_stays() {
+    reader.catalog.retain("db", Scope.LOCAL);
+    reader.current("web");
+    reader.pass(IDLE_SECONDS);
+
+    assertThat(reader.shown("web").isUnknown()).isTrue();
+    assertThat(reader.shown("db").entries()).hasSize(1);
+  }
+
+  @Test
+  void nothing_expires_while_it_could_not_be_read_again() {
+    reader.current("web");
+    consul.servers().forEach(server -> server.setIsolated(true));
+    reader.pass(2 * IDLE_SECONDS);
+
+    assertThat(reader.shown("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void query_for_everything_ends_with_its_last_user_and_leaves_no_gap() {
+    reader.current("web");
+    List<Boolean> known = new ArrayList<>();
+    reader.catalog.watchLoaded(now -> known.add(!now.service("web").isEmpty()), Runnable::run);
+
+    Subscription lists = followEverything();
+    assertThat(reader.catalog.snapshot().services()).hasSize(3);
+    lists.close();
+    reader.within(2, () -> reader.catalog.snapshot().freshness().isUnknown());
+
+    assertThat(reader.catalog.snapshot().services()).hasSize(1);
+    assertThat(known).containsOnly(true);
+  }
+
+  @Test
+  void five_hundred_services_are_followed_over_few_connections_and_without_the_whole_catalog() {
+    List<String> names = useServices(500);
+    reader.pass(60);
+    assertThat(reader.requests("/health/service/")).as("while nothing changes").isEmpty();
+
+    names.forEach(name -> put(consul, name, 81));
+    reader.within(
+        12,
+        () -> {
+          assertThat(reader.driver.openRequests()).isLessThanOrEqualTo(74);
+          return names.stream().allMatch(name -> port(name) == 81);
+        });
+
+    assertThat(names).allMatch(name -> reader.shown(name).freshness().isCurrent());
+    assertThat(reader.requests(EVERYTHING)).isEmpty();
+  }
+
+  @Test
+  void change_of_an_unused_service_costs_one_read_for_each_service_beyond_the_slots() {
+    useServices(QueryScheduler.SLOTS + 6);
+    put(consul, "db", 81);
+    reader.pass(20);
+
+    assertThat(reader.requests("/health/service/")).hasSize(6);
+  }
+
+  @Test
+  void polled_service_that_changes_gets_a_blocking_query() {
+    List<String> names = useServices(100);
+    put(consul, "db", 81);
+    reader.pass(20);
+    String polled = reader.requests("/health/service/").get(0).replaceAll(".*/|\\?.*", "");
+    assertThat(names).contains(polled);
+
+    put(consul, polled, 81);
+    reader.pass(20);
+
+    assertThat(port(polled)).isEqualTo(81);
+    assertThat(reader.requests("/health/service/" + polled + "?"))
+        .last()
+        .asString()
+        .contains("wait=");
+  }
+
+  @Test
+  void names_that_do_not_exist_make_room_for_others() {
+    reader.current("web");
+    reader.catalog.retain("watched", Scope.LOCAL);
+    IntStream.range(0, 62).forEach(i -> reader.current("typo" + i));
+    reader.pass(31);
+
+    assertThat(reader.shown("typo0").isUnknown()).isTrue();
+    assertThat(reader.shown("web").entries()).hasSize(1);
+    assertThat(reader.shown("watched").isAbsent()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "..", "a//b", "a\nb", ""})
+  void name_that_no_request_can_carry_is_absent_and_loads_nothing(String name) {
+    reader.catalog.watch(name, event -> {}, Runnable::run);
+    assertThat(reader.current(name).isAbsent()).isTrue();
+    reader.pass(2);
+
+    assertThat(reader.driver.requests).allMatch(request -> request.contains("_probe"));
+  }
+
+  @Test
+  void answers_under_acls_do_not_depend_on_whether_another_client_has_listed_everything() {
+    consul.setToken(
+        "no-db",
+        """
+        node_prefix "" { policy = "read" }
+        service_prefix "" { policy = "read" }
+        service "db" { policy = "deny" }
+        """);
+    reader = new ReadingProcess(consul, ConsulToken.of("no-db"), ConsulCatalogConfig.DEFAULT);
+    Runnable check =
+        () -> {
+          reader.within(5, () -> reader.catalog.lookup("db").freshness().reason().contains("ACLs"));
+          assertThat(reader.current("other").isAbsent()).isTrue();
+          assertThat(reader.current("web").entries()).hasSize(1);
+          assertThat(reader.shown("db").isUnknown()).isTrue();
+        };
+    check.run();
+
+    Subscription lists = followEverything();
+    check.run();
+    assertThat(reader.current("first-asked-now").isAbsent()).isTrue();
+
+    lists.close();
+    reader.within(2, () -> reader.catalog.snapshot().freshness().isUnknown());
+    check.run();
+  }
+
+  @Test
+  void service_stays_current_while_only_the_query_for_everything_fails() {
+    reader.current("web");
+    followEverything();
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(403, "forbidden by a proxy"))
+                .filter(error -> request.target().contains(EVERYTHING));
+    put(consul, "db", 81);
+    reader.pass(40);
+    put(consul, "web", 81);
+
+    reader.within(2, () -> port("web") == 81 && reader.shown("web").freshness().isCurrent());
+  }
+
+  @Test
+  void catalog_that_was_never_read_is_unknown_and_not_ready() {
+    reader =
+        new ReadingProcess(
+            consul, ConsulToken.NONE, ConsulCatalogConfig.builder().followAll(true).build());
+    reader.driver.setLink(Link.REFUSED);
+    reader.pass(60);
+    assertThat(reader.catalog.lookup("web").isUnknown()).isTrue();
+    assertThat(reader.catalog.ready()).isNotDone();
+
+    reader.driver.setLink(Link.UP);
+
+    reader.within(30, () -> !reader.catalog.snapshot().sourceFreshness().isUnknown());
+    assertThat(reader.catalog.ready()).isDone();
+    assertThat(reader.shown("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void leader_confirms_a_first_lookup_that_follows_the_failure_of_another() {
+    reader.driver.setLink(Link.REFUSED);
+    reader.catalog.lookup("web");
+    reader.pass(1);
+    reader.driver.setLink(Link.UP);
+
+    reader.current("other");
+    assertThat(reader.requests("/service/other?consistent")).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void view_is_stale_but_kept_while_no_server_follows_a_leader(boolean frozen) {
+    reader.current("web");
+    consul.servers().forEach(server -> impair(server, frozen));
+
+    reader.within(31, () -> reader.shown("web").freshness().isStale());
+    assertThat(reader.shown("web").entries()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void query_leaves_a_server_that_no_longer_sends_changes(boolean frozen) {
+    reader.current("web");
+    reader.pass(2);
+    consul.servers().stream()
+        .filter(server -> server.openRequests() > 0)
+        .forEach(server -> impair(server, frozen));
+    reader.within(20, () -> consul.leader().isPresent());
+    put(consul, "web", 81);
+
+    reader.within(30, () -> port("web") == 81);
+  }
+
+  @Test
+  void query_leaves_a_server_whose_proxy_responds_in_its_place() {
+    reader.current("web");
+    reader.pass(2);
+    ModelServer first =
+        consul.servers().stream().filter(one -> one.openRequests() > 0).findFirst().orElseThrow();
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(503, "No server is available to handle this request."))
+                .filter(error -> reader.requests("_probe").size() == 2);
+
+    reader.within(30, () -> first.openRequests() == 0);
+    put(consul, "web", 81);
+    reader.within(2, () -> port("web") == 81);
+  }
+
+  private static void impair(ModelServer server, boolean frozen) {
+    if (frozen) {
+      server.setFrozen(true);
+    } else {
+      server.setIsolated(true);
+    }
+  }
+
+  @Test
+  void closed_catalog_leaves_no_request_and_no_timer() {
+    ReadingProcess.putOfMember(consul, "a", "api");
+    reader.current("api");
+    useServices(70);
+
+    reader.catalog.close();
+    reader.pass(1);
+
+    assertThat(reader.driver.openRequests()).isZero();
+    assertThat(reader.driver.openTimers()).isZero();
+  }
+}

@@ -1,0 +1,81 @@
+package io.paceline.consul.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A process that reads a {@link ConsulModel}, in virtual time. */
+public final class ReadingProcess {
+  public final VirtualDriver driver;
+  public final CatalogFront catalog;
+  private final ConsulModel consul;
+
+  public ReadingProcess(ConsulModel consul) {
+    this(consul, ConsulToken.NONE, ConsulCatalogConfig.DEFAULT);
+  }
+
+  public ReadingProcess(ConsulModel consul, ConsulToken token, ConsulCatalogConfig reads) {
+    this.consul = consul;
+    this.driver =
+        new VirtualDriver(consul, VirtualDriver.configFor(consul).token(token).build(), 1);
+    this.catalog = CatalogFront.open(new ConsulSource(driver.servers(), reads));
+  }
+
+  /** Registers the only instance of a service, on the node "ext". */
+  public static void put(ConsulModel consul, String service, int port) {
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"ext","Address":"10.9.9.9","Service":{"ID":"%1$s","Service":"%1$s","Port":%2$d}}
+        """
+            .formatted(service, port));
+  }
+
+  /** Registers an instance as the given member would, with a liveness check that passes. */
+  public static void putOfMember(ConsulModel consul, String member, String service) {
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-%1$s","Address":"10.0.0.1",
+         "NodeMeta":{"agentless":"paceline","gossip":"","member":"%1$s"},
+         "Service":{"ID":"%2$s","Service":"%2$s","Port":80},
+         "Check":{"CheckID":"%1$s:liveness","Name":"liveness","Status":"passing"}}
+        """
+            .formatted(member, service));
+  }
+
+  /** Looks a service up, and lets time pass until it is current. */
+  public ServiceView current(String service) {
+    within(5, () -> catalog.lookup(service).freshness().isCurrent());
+    return catalog.lookup(service);
+  }
+
+  /** Returns what the catalog shows of a service. It does not count as a lookup. */
+  public ServiceView shown(String service) {
+    return catalog.snapshot().service(service);
+  }
+
+  /** Lets time pass until the condition holds, and fails if that takes longer. */
+  public void within(int seconds, BooleanSupplier condition) {
+    assertThat(consul.time().runUntil(condition, Duration.ofSeconds(seconds)))
+        .as("the condition holds within %d s", seconds)
+        .isTrue();
+  }
+
+  public void pass(int seconds) {
+    consul.time().runFor(Duration.ofSeconds(seconds));
+  }
+
+  /** Returns the requests so far that contain a text. */
+  public List<String> requests(String containing) {
+    return driver.requests.stream().filter(request -> request.contains(containing)).toList();
+  }
+}

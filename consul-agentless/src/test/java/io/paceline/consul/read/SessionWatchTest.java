@@ -1,0 +1,111 @@
+package io.paceline.consul.read;
+
+import static io.paceline.consul.read.ReadingProcess.putOfMember;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceView;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a reader shows of a killed process, with servers that tie no check to a session. */
+final class SessionWatchTest {
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+
+  /** Nothing renews the session, so it ends after twice its TTL. */
+  private void openSession(String member, int ttlSeconds) {
+    consul.put(
+        "session/create",
+        """
+        {"Node":"paceline-%1$s","Name":"%1$s:session","TTL":"%2$ds","NodeChecks":[],"Checks":[]}
+        """
+            .formatted(member, ttlSeconds));
+  }
+
+  private static boolean offers(ServiceView view) {
+    return view.entries().stream().anyMatch(one -> one.instance().health() == HealthStatus.PASSING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void instance_is_critical_while_its_node_has_no_session(boolean followAll, boolean withAcls) {
+    putOfMember(consul, "a", "web");
+    openSession("a", 25);
+    if (withAcls) { // without any right to read sessions
+      consul.setToken(
+          "reader",
+          "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");
+    }
+    ReadingProcess reader =
+        new ReadingProcess(
+            consul,
+            withAcls ? ConsulToken.of("reader") : ConsulToken.NONE,
+            ConsulCatalogConfig.builder().followAll(followAll).build());
+    reader.current("web");
+    reader.pass(45);
+    assertThat(offers(reader.shown("web"))).isTrue();
+
+    reader.within(10, () -> !offers(reader.shown("web")));
+    assertThat(consul.status("paceline-a", "a:liveness")).isEqualTo("passing");
+
+    openSession("a", 25);
+    reader.within(4, () -> offers(reader.shown("web")));
+  }
+
+  @Test
+  void reader_that_starts_after_the_end_of_a_session_never_offers_the_instance() {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    List<Boolean> offered = new ArrayList<>();
+    reader.catalog.watchLoaded(now -> offered.add(offers(now.service("web"))), Runnable::run);
+
+    assertThat(reader.current("web").entries()).hasSize(1);
+    assertThat(offered).containsOnly(false);
+  }
+
+  @Test
+  void node_that_is_newer_than_the_list_of_sessions_is_never_shown_as_critical() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+
+    putOfMember(consul, "b", "db");
+    openSession("b", 600);
+
+    assertThat(offers(reader.current("db"))).isTrue();
+  }
+
+  @Test
+  void instance_is_offered_if_sessions_cannot_be_read() {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(403, "forbidden by a proxy"))
+                .filter(error -> request.target().contains("/session/"));
+
+    assertThat(offers(reader.current("web"))).isTrue();
+  }
+
+  @Test
+  void idle_cost_does_not_grow_with_the_number_of_nodes() {
+    for (int i = 0; i < 30; i++) {
+      putOfMember(consul, "m" + i, "web");
+      openSession("m" + i, 3_600);
+    }
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.current("web");
+    reader.pass(240);
+
+    assertThat(reader.requests("/session/")).hasSize(2);
+  }
+}

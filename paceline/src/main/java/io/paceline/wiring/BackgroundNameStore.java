@@ -1,0 +1,47 @@
+package io.paceline.wiring;
+
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.read.ServiceNameStore;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the latest names on a shared thread, so that no caller waits for a disk. Thread-safe. */
+public final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
+  private final ServiceNameStore file;
+  private final AtomicReference<@Nullable Set<String>> unwritten = new AtomicReference<>();
+  private final CoalescedTask writer =
+      new CoalescedTask("the names of Consul's services", this::flush, SharedThreads.EXECUTOR);
+  private boolean closed; // guarded by this
+
+  public BackgroundNameStore(ServiceNameStore file) {
+    this.file = file;
+  }
+
+  @Override
+  public synchronized Optional<Set<String>> read() {
+    return file.read();
+  }
+
+  @Override
+  public void write(Set<String> names) {
+    unwritten.set(names);
+    writer.wake();
+  }
+
+  private synchronized void flush() {
+    Set<String> names = unwritten.getAndSet(null);
+    if (names != null && !closed) {
+      file.write(names);
+    }
+  }
+
+  /** Finishes the last write, and ignores later ones. */
+  @Override
+  public synchronized void close() {
+    flush();
+    closed = true;
+  }
+}
