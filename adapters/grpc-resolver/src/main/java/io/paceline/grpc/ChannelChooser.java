@@ -84,6 +84,11 @@ final class ChannelChooser {
     refreshIfChanged();
   }
 
+  void end(CallAttempt attempt, int httpStatus) {
+    attempt.end(httpStatus);
+    refreshIfChanged();
+  }
+
   @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
   private void refreshIfChanged() {
     Selection now = selection();

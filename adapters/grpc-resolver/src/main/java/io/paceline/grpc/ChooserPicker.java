@@ -103,25 +103,36 @@ final class ChooserPicker extends SubchannelPicker {
       hasResponded = true;
     }
 
-    @Override
-    public void streamClosed(Status status) {
-      chooser.end(attempt, outcome(status.getCode()));
-    }
-
     /**
      * A lost connection ejects nothing, because working servers close connections too. The
      * subchannel reconnects at once, and the failure of that is reported.
      */
-    private CallOutcome outcome(Status.Code code) {
-      if (!hasResponded) { // at the deadline, the status of the stream may be CANCELLED
+    @Override
+    public void streamClosed(Status status) {
+      if (hasResponded) {
+        chooser.end(attempt, httpStatus(status.getCode()));
+      } else { // at the deadline, the status of the stream may be CANCELLED
         boolean isLate = hasExpired(ownDeadline) || hasExpired(inheritedDeadline);
-        return isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED;
+        chooser.end(attempt, isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
       }
-      return switch (code) {
-        case UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE, DATA_LOSS ->
-            CallOutcome.SERVER_ERROR;
-        default -> CallOutcome.SUCCESS;
-      };
     }
+  }
+
+  /** The mapping of google.rpc.Code, so that one setting says which responses are errors. */
+  private static int httpStatus(Status.Code code) {
+    return switch (code) {
+      case OK -> 200;
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+      case UNAUTHENTICATED -> 401;
+      case PERMISSION_DENIED -> 403;
+      case NOT_FOUND -> 404;
+      case ALREADY_EXISTS, ABORTED -> 409;
+      case RESOURCE_EXHAUSTED -> 429;
+      case CANCELLED -> 499;
+      case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+      case UNIMPLEMENTED -> 501;
+      case UNAVAILABLE -> 503;
+      case DEADLINE_EXCEEDED -> 504;
+    };
   }
 }

@@ -22,6 +22,7 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.Strategy;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -208,6 +209,8 @@ class ChooserLoadBalancerTest {
 
   @Test
   void server_errors_in_a_row_eject() throws Exception {
+    chooser.strategy(Strategy.roundRobin()); // the default would avoid the instance even earlier
+    channel = open(builder());
     Backend a = instance("a");
     instance("b");
     awaitAnswers("a", "b");
@@ -217,6 +220,20 @@ class ChooserLoadBalancerTest {
       until(call::isDone);
     }
     assertThat(a.takenOver).hasValue(5);
+  }
+
+  @Test
+  void an_instance_that_rejects_all_calls_is_avoided() throws Exception {
+    Backend a = instance("a");
+    instance("b");
+    awaitAnswers("a", "b");
+    a.fault = call -> call.close(Status.RESOURCE_EXHAUSTED, new Metadata());
+    for (int i = 0; i < 100; i++) {
+      nanos.addAndGet(Duration.ofMillis(10).toNanos());
+      Future<String> call = WhoService.ask(channel, PATIENCE);
+      until(call::isDone);
+    }
+    assertThat(a.takenOver).hasValueBetween(1, 20);
   }
 
   @Test

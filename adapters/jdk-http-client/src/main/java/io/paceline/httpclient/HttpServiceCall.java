@@ -169,7 +169,7 @@ final class HttpServiceCall<T> {
 
   private BodyHandler<T> reportingTo(CallAttempt attempt) {
     return response -> {
-      attempt.end(CallOutcome.ofHttpStatus(response.statusCode()));
+      attempt.end(response.statusCode());
       return handler.apply(response);
     };
   }

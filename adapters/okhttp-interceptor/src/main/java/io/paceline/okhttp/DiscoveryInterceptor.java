@@ -8,7 +8,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.adapter.ServiceChoosers;
 import io.paceline.catalog.adapter.ServiceUrls;
 import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.io.IOException;
@@ -185,7 +184,7 @@ public final class DiscoveryInterceptor {
       throw new ConnectException("the attempt was given up");
     }
     Response response = chain.proceed(request);
-    delivery.attempt.end(CallOutcome.ofHttpStatus(response.code()));
+    delivery.attempt.end(response.code());
     return chain.getFollowRedirects() ? withRedirectToSameInstance(response) : response;
   }
 

@@ -86,7 +86,6 @@ class DiscoveryInterceptorTest extends HttpCallerContract {
     X509Bundle authority = authority();
     ScriptedHttpServer a = instance("a", certificate(authority, "billing"));
     ScriptedHttpServer b = instance("b", certificate(authority, "orders"));
-    instance("c", certificate(authority, "orders"));
     TrustManager[] trust = authority.toTrustManagerFactory().getTrustManagers();
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(null, trust, null);
@@ -100,6 +99,7 @@ class DiscoveryInterceptorTest extends HttpCallerContract {
     assertThat(a.received()).isEmpty();
     assertThat(b.accepted()).isOne();
     assertThat(b.received().get(0).host()).isEqualTo("orders:" + b.port());
+    instance("c", certificate(authority, "orders")); // only now, or it would get a share
     b.close();
     assertThat(send("https://orders/")).isEqualTo("c");
   }

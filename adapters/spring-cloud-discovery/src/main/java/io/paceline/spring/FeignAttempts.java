@@ -3,7 +3,6 @@ package io.paceline.spring;
 import feign.Client;
 import feign.Request;
 import feign.Response;
-import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -88,7 +87,7 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
           Request routed = to(instance, request);
           HttpAttempts.handOver(attempt, routed.httpMethod().name(), isStreamed(routed));
           Response response = transport.execute(routed, withConnectTimeout(options));
-          attempt.end(CallOutcome.ofHttpStatus(response.status()));
+          attempt.end(response.status());
           return response;
         });
   }

@@ -1,7 +1,6 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.CallOutcome;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.List;
@@ -41,7 +40,7 @@ final class RestAttempts extends LoadBalancerRequestFactory {
       private ClientHttpResponse attempt(ServiceInstance instance, CallAttempt attempt)
           throws IOException {
         ClientHttpResponse response = send(instance, RestTransport.of(request, next, attempt));
-        attempt.end(CallOutcome.ofHttpStatus(response.getStatusCode().value()));
+        attempt.end(response.getStatusCode().value());
         return response;
       }
 

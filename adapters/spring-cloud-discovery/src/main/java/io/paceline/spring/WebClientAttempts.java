@@ -1,7 +1,6 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.CallOutcome;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;
@@ -67,7 +66,7 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
     Mono<ClientResponse> exchange =
         Mono.defer(() -> next.exchange(reportingTo(attempt, to(target, request))));
     return Mono.firstWithSignal(exchange, givenUp.asMono())
-        .doOnNext(response -> attempt.end(CallOutcome.ofHttpStatus(response.statusCode().value())))
+        .doOnNext(response -> attempt.end(response.statusCode().value()))
         .onErrorResume(
             failure ->
                 blocking(() -> retry(attempt, failure, target))

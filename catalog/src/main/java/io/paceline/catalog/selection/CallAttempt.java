@@ -56,6 +56,7 @@ public final class CallAttempt implements AutoCloseable {
 
   private final Chosen chosen;
   private final long number;
+  private final long beganNanos;
   private final @Nullable CallAttempt previous;
   private final AtomicBoolean isReported = new AtomicBoolean();
 
@@ -66,12 +67,14 @@ public final class CallAttempt implements AutoCloseable {
   private @Nullable CompletableFuture<Void> nextLook;
 
   /**
-   * @param number the position among the instance's attempts
+   * Begins an attempt.
+   *
    * @param previous the attempt that this one retries
    */
-  CallAttempt(Chosen chosen, long number, @Nullable CallAttempt previous) {
+  CallAttempt(Chosen chosen, long nowNanos, @Nullable CallAttempt previous) {
     this.chosen = chosen;
-    this.number = number;
+    this.number = chosen.load().begin(nowNanos);
+    this.beganNanos = nowNanos;
     this.previous = previous;
   }
 
@@ -163,7 +166,7 @@ public final class CallAttempt implements AutoCloseable {
       first = isSent && result == CallOutcome.CONNECT_FAILURE ? CallOutcome.NO_RESPONSE : result;
       outcome = first;
     }
-    if (first == CallOutcome.SUCCESS || first == CallOutcome.SERVER_ERROR) {
+    if (first.isResponse()) {
       chosen.host().onHeard();
     }
     report(first);
@@ -194,6 +197,14 @@ public final class CallAttempt implements AutoCloseable {
     } else {
       end(CallOutcome.CANCELLED); // a second connection failed, perhaps to a redirect's target
     }
+  }
+
+  /**
+   * Reports a response with this HTTP status code. The chooser's {@linkplain
+   * ServiceChooser.Builder#httpOutcomes setting} decides whether it is an error.
+   */
+  public void end(int httpStatus) {
+    end(chosen.chooser().outcomeOf(httpStatus));
   }
 
   /** Ends the attempt as {@linkplain CallOutcome#CANCELLED cancelled}, unless it has ended. */
@@ -302,7 +313,7 @@ public final class CallAttempt implements AutoCloseable {
 
   private void report(CallOutcome result) {
     if (!isReported.getAndSet(true)) {
-      chosen.chooser().onEnd(chosen, number, result);
+      chosen.chooser().onEnd(chosen, number, beganNanos, result);
     }
   }
 

@@ -10,10 +10,20 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** How a {@link CallAttempt} ended, as far as that says something about the instance. */
 public enum CallOutcome {
-  /** The instance responded. A rejection of the request, such as HTTP's 404, is a response too. */
+  /** The instance responded without an error. */
   SUCCESS,
 
-  /** The instance responded that it cannot serve, as with HTTP's 5xx. Five in a row eject it. */
+  /**
+   * The instance responded with an error that blames the request, as with HTTP's 4xx. This never
+   * ejects it. But the default strategy avoids an instance that has clearly more errors than the
+   * others, because then the requests are not the cause.
+   */
+  CLIENT_ERROR,
+
+  /**
+   * The instance responded that it cannot serve, as with HTTP's 5xx. Five in a row eject it, or
+   * more while other calls to it are outstanding and may still succeed.
+   */
   SERVER_ERROR,
 
   /**
@@ -31,9 +41,19 @@ public enum CallOutcome {
   /** The caller gave up or failed for a reason of its own. This says nothing about the instance. */
   CANCELLED;
 
-  /** The outcome of an HTTP response with this status code. */
+  /**
+   * Returns the default outcome of an HTTP response: {@link #SERVER_ERROR} for a status code from
+   * 500, {@link #CLIENT_ERROR} for one from 400, and otherwise {@link #SUCCESS}.
+   */
   public static CallOutcome ofHttpStatus(int status) {
-    return status >= 500 ? SERVER_ERROR : SUCCESS;
+    if (status >= 500) {
+      return SERVER_ERROR;
+    }
+    return status >= 400 ? CLIENT_ERROR : SUCCESS;
+  }
+
+  boolean isResponse() {
+    return this == SUCCESS || this == CLIENT_ERROR || this == SERVER_ERROR;
   }
 
   /**

@@ -1,37 +1,52 @@
 package io.paceline.catalog.selection;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.Ejection.Change;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What one caller has observed of one instance: its outstanding calls, and whether it is ejected
- * (Envoy: outlier detection; Finagle: failure accrual). Safe for use by many threads.
+ * What one caller has observed of one instance: the cost of one more call to it, and whether it is
+ * ejected. Safe for use by many threads.
  */
 final class InstanceLoad {
   /*
-   * The cost is the number of outstanding calls, as in Envoy's and Finagle's default balancers,
-   * times a factor that grows while none of them is answered. The count alone lets a frozen
-   * instance collect as many calls as the busiest burst puts on a working one. With the factor it
-   * gets hardly any after some 10 ms, long before a timeout.
+   * The cost is the number of calls that the instance would then have, times how much worse it
+   * certainly is than the service's other instances: in errors, in the duration of its calls, and
+   * in how long it has been silent.
    *
-   * Past latency is no part of the cost. An estimate of it is corrected only by further calls, so
-   * it starves an instance whose first call was slow, as that of every JVM is.
+   * "Certainly" matters. The strategy takes the lowest cost, so the smallest difference would give
+   * all calls to one instance. Therefore a factor is exactly 1 until the difference is too large to
+   * be chance, and instances that are alike simply take turns. No factor is below 1, so an instance
+   * that answers quickly with nonsense is not rewarded.
+   *
+   * An instance that is avoided gets no calls that could clear it. But its samples age, until they
+   * no longer rule out chance. Then it gets its turn again, and that call decides anew.
+   *
+   * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */
 
-  /** Each such period without a response adds the outstanding calls to the cost once more. */
-  private static final double SILENCE_STEP_NANOS = MILLISECONDS.toNanos(10);
+  /** Shares of failed calls that differ by less than this are alike. */
+  private static final double ERROR_TOLERANCE = 0.01;
+
+  /** A little more than one error is excused. */
+  private static final double ERROR_ALLOWANCE = 1.2;
+
+  /** Calls that take up to 30 % longer are alike. */
+  private static final double DURATION_TOLERANCE = Math.log(1.3);
+
+  /** One call that takes 150 times as long is excused, such as the first call to a JVM. */
+  private static final double DURATION_ALLOWANCE = Math.log(150);
 
   /** Bounded, so that one long poll does not keep calls away while the others are overloaded. */
-  private static final long SILENCE_NANOS_MAX = SECONDS.toNanos(1);
+  private static final double SILENCE_FACTOR_MAX = 1_000;
 
-  private static final int ERRORS_IN_A_ROW_MAX = 5;
-  private static final long EJECTION_NANOS_MIN = SECONDS.toNanos(5);
-  private static final long EJECTION_NANOS_MAX = SECONDS.toNanos(60);
+  /**
+   * A failed call goes on counting as outstanding, for this many mean durations of a call.
+   * Otherwise an instance that rejects calls at once would look idle, and attract them.
+   */
+  private static final double ERROR_HOLD = 2;
 
   /** What an observation is about. An instance that has restarted differs in one of these. */
   record Identity(
@@ -56,92 +71,135 @@ final class InstanceLoad {
     }
   }
 
-  /** The effect of an outcome on the ejection. */
-  enum Change {
-    NONE,
-    EJECTED,
-    RETURNED
-  }
+  private final ServiceBaseline baseline;
+  private final boolean canEject;
 
   // Written under the lock, read without: a mix is a slightly wrong cost.
+  private final RecentMean errors = new RecentMean();
+  private final RecentMean durations = new RecentMean();
   private volatile int outstanding;
+  private volatile boolean isSilent;
   private volatile long silentSinceNanos;
+  private volatile double heldErrors;
+  private volatile long heldSinceNanos;
 
   // Guarded by this. Attempts are numbered from 1 in the order of their start.
-  private boolean isSilent;
+  private final Ejection ejection;
   private long lastBegun;
   private long lastAnswered;
-  private int errorsInARow;
-
+  private long lastBegunBeforeResponse;
   private long lastBegunBeforeEjection;
-  private long ejectedAtNanos;
-  private long ejectionNanos; // 0 if a call has succeeded since the last ejection
+
+  InstanceLoad(ServiceBaseline baseline, boolean canEject) {
+    this.baseline = baseline;
+    this.canEject = canEject;
+    this.ejection = new Ejection(baseline);
+  }
+
+  /** Returns the relative cost of one more call; at least {@link Loads#IDLE}. */
+  double cost(long nowNanos) {
+    double calls = 1 + outstanding + Math.rint(heldErrors(nowNanos));
+    return calls * errorFactor() * durationFactor() * silenceFactor(nowNanos);
+  }
+
+  /** How many times as often as the service's calls this instance's calls fail. */
+  private double errorFactor() {
+    double excess =
+        errors.excessOver(baseline.errors, baseline.age(), ERROR_TOLERANCE, ERROR_ALLOWANCE);
+    return 1 + excess / (baseline.errors.mean() + ERROR_TOLERANCE);
+  }
+
+  /** How many times as long as the service's calls this instance's calls take. */
+  private double durationFactor() {
+    return Math.exp(
+        durations.excessOver(
+            baseline.durations, baseline.age(), DURATION_TOLERANCE, DURATION_ALLOWANCE));
+  }
+
+  /** How many times as long as a long call this instance has owed a response. */
+  private double silenceFactor(long nowNanos) {
+    if (!isSilent || outstanding == 0) {
+      return 1;
+    }
+    double factor = (nowNanos - silentSinceNanos) / baseline.longNanos();
+    return Math.max(1, Math.min(factor, SILENCE_FACTOR_MAX));
+  }
+
+  private double heldErrors(long nowNanos) {
+    if (heldErrors == 0) {
+      return 0;
+    }
+    double elapsed = Math.max(0, nowNanos - heldSinceNanos);
+    return heldErrors * Math.exp(-elapsed / (ERROR_HOLD * baseline.meanNanos()));
+  }
 
   /** Returns the attempt's number. */
   synchronized long begin(long nowNanos) {
     if (!isSilent) {
-      isSilent = true;
       silentSinceNanos = nowNanos;
+      isSilent = true;
     }
     outstanding = outstanding + 1;
     return ++lastBegun;
   }
 
-  synchronized Change end(long attempt, CallOutcome outcome, long nowNanos) {
+  synchronized Change end(long attempt, CallOutcome outcome, long beganNanos, long nowNanos) {
     outstanding = outstanding - 1;
-    if (outcome == CallOutcome.SUCCESS || outcome == CallOutcome.SERVER_ERROR) {
+    if (outcome.isResponse()) {
       lastAnswered = Math.max(lastAnswered, attempt);
-      isSilent = outstanding > 0;
+      lastBegunBeforeResponse = lastBegun;
+      // A call that a later one has overtaken is merely long, and no sign of silence.
+      isSilent = outstanding > 0 && lastAnswered < lastBegun;
       silentSinceNanos = nowNanos;
+    }
+    if (outcome == CallOutcome.CANCELLED) {
+      return Change.NONE;
     }
     if (attempt <= lastBegunBeforeEjection) {
       return Change.NONE; // the calls that one fault hits together count once
     }
+    addSample(outcome != CallOutcome.SUCCESS, nowNanos - beganNanos, nowNanos);
+    Change change = canEject ? judge(attempt, outcome, nowNanos) : Change.NONE;
+    if (change == Change.EJECTED) {
+      lastBegunBeforeEjection = lastBegun;
+    }
+    return change;
+  }
+
+  private void addSample(boolean isError, long durationNanos, long nowNanos) {
+    baseline.addOutcome(isError, nowNanos);
+    errors.add(isError ? 1 : 0, baseline.age(), ServiceBaseline.WINDOW);
+    if (isError) {
+      heldErrors = heldErrors(nowNanos) + 1;
+      heldSinceNanos = nowNanos;
+    } else {
+      double logarithm = ServiceBaseline.logOf(durationNanos);
+      baseline.addDuration(logarithm);
+      durations.add(logarithm, baseline.age(), ServiceBaseline.WINDOW);
+    }
+  }
+
+  private Change judge(long attempt, CallOutcome outcome, long nowNanos) {
     return switch (outcome) {
-      case SUCCESS -> onSuccess(nowNanos);
-      case SERVER_ERROR -> onError(nowNanos);
-      case CONNECT_FAILURE -> eject(nowNanos);
+      case SUCCESS, CLIENT_ERROR -> ejection.onWorking(nowNanos);
+      case SERVER_ERROR -> ejection.onError(outstanding, nowNanos);
+      case CONNECT_FAILURE -> ejection.onUnreachable(nowNanos);
       // A slow request must not eject one working instance after the other.
-      case NO_RESPONSE -> lastAnswered > attempt ? onError(nowNanos) : eject(nowNanos);
+      case NO_RESPONSE ->
+          attempt <= lastBegunBeforeResponse
+              ? ejection.onError(outstanding, nowNanos)
+              : ejection.onSilence(nowNanos);
       case CANCELLED -> Change.NONE;
     };
   }
 
-  double cost(long nowNanos) {
-    long silence = Math.max(0, Math.min(nowNanos - silentSinceNanos, SILENCE_NANOS_MAX));
-    return outstanding * (1 + silence / SILENCE_STEP_NANOS);
-  }
-
-  /** The time until the instance returns; 0 if it is not ejected. */
+  /** Returns the time until the instance returns; 0 if it is not ejected. */
   synchronized long ejectionLeftNanos(long nowNanos) {
-    return ejectionNanos == 0 ? 0 : Math.max(0, ejectionNanos - (nowNanos - ejectedAtNanos));
+    return ejection.leftNanos(nowNanos);
   }
 
-  /** Ends an ejection early. The next one is as long as it would have been. */
+  /** Ends an ejection early. */
   synchronized void readmit(long nowNanos) {
-    ejectedAtNanos = nowNanos - ejectionNanos;
-  }
-
-  /** An ejected instance is called, and can succeed, while all instances are ejected. */
-  private Change onSuccess(long nowNanos) {
-    boolean wasEjected = ejectionLeftNanos(nowNanos) > 0;
-    errorsInARow = 0;
-    ejectionNanos = 0;
-    return wasEjected ? Change.RETURNED : Change.NONE;
-  }
-
-  private Change onError(long nowNanos) {
-    errorsInARow = Math.min(errorsInARow + 1, ERRORS_IN_A_ROW_MAX);
-    return errorsInARow == ERRORS_IN_A_ROW_MAX ? eject(nowNanos) : Change.NONE;
-  }
-
-  private Change eject(long nowNanos) {
-    if (ejectionLeftNanos(nowNanos) > 0) {
-      return Change.NONE;
-    }
-    lastBegunBeforeEjection = lastBegun;
-    ejectedAtNanos = nowNanos;
-    ejectionNanos = Math.max(EJECTION_NANOS_MIN, Math.min(2 * ejectionNanos, EJECTION_NANOS_MAX));
-    return Change.EJECTED;
+    ejection.readmit(nowNanos);
   }
 }

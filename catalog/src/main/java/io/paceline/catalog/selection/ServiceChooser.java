@@ -22,6 +22,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.hash.StableHash;
 import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +39,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -107,12 +110,11 @@ public final class ServiceChooser {
       boolean isKept,
       Selection selection,
       List<Chosen> chosen,
-      Observed observed,
-      LongSupplier nanoTime)
+      Observed observed)
       implements Loads {
     @Override
-    public double cost(int index) {
-      return chosen.get(index).load().cost(nanoTime.getAsLong());
+    public double cost(int index, long nowNanos) {
+      return chosen.get(index).load().cost(nowNanos);
     }
   }
 
@@ -174,6 +176,8 @@ public final class ServiceChooser {
   private final SelectionPolicy policy;
   private final Strategy strategy;
   private final RetryBudget retryBudget;
+  private final ServiceBaseline baseline;
+  private final AtomicLong turn;
   private final AtomicLong ejectionChanges = new AtomicLong();
 
   private volatile @Nullable State state;
@@ -185,7 +189,11 @@ public final class ServiceChooser {
     this.settings = settings.copy();
     this.policy = settings.policyWithZone();
     this.strategy = settings.strategy;
-    this.retryBudget = new RetryBudget(service, settings.nanoTime.getAsLong());
+    long now = settings.nanoTime.getAsLong();
+    this.retryBudget = new RetryBudget(service, now);
+    this.baseline = new ServiceBaseline(now);
+    // Callers that start together must not all begin with the same instance.
+    this.turn = new AtomicLong(StableHash.mix(StableHash.of(settings.caller) + now) >>> 32);
     catalog.load(service);
   }
 
@@ -270,7 +278,7 @@ public final class ServiceChooser {
     if (now.selection.isEmpty()) {
       return Optional.empty();
     }
-    return now.chosen.get(strategy.choose(now.selection.shares(), now, key)).present;
+    return now.chosen.get(pick(now.selection.shares(), now, key)).present;
   }
 
   /**
@@ -278,11 +286,20 @@ public final class ServiceChooser {
    * moment, such as those that it is connected to.
    */
   public Optional<Chosen> choose(String key, Predicate<? super ServiceEntry> isUsable) {
-    Optional<Chosen> first = choose(key);
-    if (first.isEmpty() || isUsable.test(first.get().entry())) {
-      return first;
-    }
     State now = state();
+    if (now.selection.isEmpty()) {
+      return Optional.empty();
+    }
+    Loads ifUsable =
+        (i, nanos) ->
+            isUsable.test(now.chosen.get(i).entry())
+                ? now.cost(i, nanos)
+                : Double.POSITIVE_INFINITY;
+    Chosen first = now.chosen.get(pick(now.selection.shares(), ifUsable, key));
+    if (isUsable.test(first.entry())) {
+      return first.present;
+    }
+    // The strategy ignores the loads, or no instance is usable.
     int[] usable =
         IntStream.range(0, now.chosen.size())
             .filter(i -> isUsable.test(now.chosen.get(i).entry()))
@@ -290,8 +307,13 @@ public final class ServiceChooser {
     if (usable.length == 0) {
       return Optional.empty();
     }
-    int index = strategy.choose(now.selection.shares().only(usable), i -> now.cost(usable[i]), key);
+    int index =
+        pick(now.selection.shares().only(usable), (i, nanos) -> now.cost(usable[i], nanos), key);
     return now.chosen.get(usable[index]).present;
+  }
+
+  private int pick(Shares shares, Loads loads, String key) {
+    return strategy.choose(shares, turn, loads, settings.nanoTime.getAsLong(), key);
   }
 
   /** The error for a call that got no instance. It says why. */
@@ -355,7 +377,7 @@ public final class ServiceChooser {
   CallAttempt begin(Chosen chosen) {
     long now = settings.nanoTime.getAsLong();
     retryBudget.deposit(now);
-    return new CallAttempt(chosen, chosen.load().begin(now), null);
+    return new CallAttempt(chosen, now, null);
   }
 
   Optional<CallAttempt> retry(CallAttempt failed, String key) {
@@ -366,33 +388,56 @@ public final class ServiceChooser {
     } catch (IllegalStateException closed) {
       return Optional.empty(); // the call ends with its own failure
     }
-    return next != null && retryBudget.tryWithdraw(now)
-        ? Optional.of(new CallAttempt(next, next.load().begin(now), failed))
-        : Optional.empty();
+    if (next == null) {
+      return Optional.empty();
+    }
+    if (!retryBudget.tryWithdraw(now)) {
+      tell(listener -> listener.onRetryBudgetExhausted(failed.entry()));
+      return Optional.empty();
+    }
+    tell(listener -> listener.onRetry(failed.entry(), next.entry()));
+    return Optional.of(new CallAttempt(next, now, failed));
   }
 
-  void onEnd(Chosen chosen, long attempt, CallOutcome outcome) {
+  CallOutcome outcomeOf(int httpStatus) {
+    CallOutcome outcome = settings.httpOutcomes.apply(httpStatus);
+    return outcome.isResponse() ? outcome : CallOutcome.SERVER_ERROR;
+  }
+
+  void onEnd(Chosen chosen, long attempt, long beganNanos, CallOutcome outcome) {
     long now = settings.nanoTime.getAsLong();
-    InstanceLoad.Change change = chosen.load().end(attempt, outcome, now);
-    if (change == InstanceLoad.Change.RETURNED) {
+    Ejection.Change change = chosen.load().end(attempt, outcome, beganNanos, now);
+    if (change == Ejection.Change.RETURNED) {
       // All were ejected, so the fault was probably a shared one. This one must not get all calls.
       requireNonNull(state).chosen.forEach(inUse -> inUse.load().readmit(now));
     }
-    if (change != InstanceLoad.Change.NONE) {
+    if (change != Ejection.Change.NONE) {
       ejectionChanges.incrementAndGet();
     }
-    if (change == InstanceLoad.Change.EJECTED) {
+    if (change == Ejection.Change.EJECTED) {
       ServiceEntry entry = chosen.entry();
+      Duration duration = Duration.ofNanos(chosen.load().ejectionLeftNanos(now));
       LOG.info(
           "ejected instance {}/{} of {} for {} s: {}",
           entry.node().name(),
           entry.instance().id(),
           service,
-          TimeUnit.NANOSECONDS.toSeconds(chosen.load().ejectionLeftNanos(now)),
+          duration.toSeconds(),
           outcome);
+      tell(listener -> listener.onEjection(entry, outcome, duration));
     }
     if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
       catalog.source().requestProbe(chosen.entry());
+    }
+  }
+
+  private void tell(Consumer<ChooserListener> event) {
+    for (ChooserListener listener : settings.listeners) {
+      try {
+        event.accept(listener);
+      } catch (RuntimeException e) {
+        LOG.warn("a listener of the chooser for {} failed; the call continues", service, e);
+      }
     }
   }
 
@@ -474,11 +519,30 @@ public final class ServiceChooser {
     for (ServiceEntry entry : selection.entries()) {
       chosen.add(new Chosen(this, entry, observed.load(entry)));
     }
-    State renewed =
-        new State(
-            shown.view, anywhere, origin, isKept, selection, chosen, observed, settings.nanoTime);
+    State renewed = new State(shown.view, anywhere, origin, isKept, selection, chosen, observed);
+    if (last != null) {
+      keepTurn(last.chosen, chosen);
+    }
+    baseline.instances(chosen.size());
     state = renewed;
     return renewed;
+  }
+
+  /**
+   * Lets the round robin go on with the instance that was next, although the indexes have changed.
+   * Otherwise the instances behind one that is ejected again and again would miss their turns.
+   */
+  private void keepTurn(List<Chosen> before, List<Chosen> after) {
+    Map<InstanceLoad, Integer> indexes = new HashMap<>();
+    after.forEach(chosen -> indexes.put(chosen.load(), indexes.size()));
+    long next = turn.get();
+    for (int step = 0; step < before.size(); step++) {
+      Integer index = indexes.get(before.get((int) ((next + step) % before.size())).load());
+      if (index != null) {
+        turn.addAndGet(Math.floorMod(index - next, after.size()));
+        return;
+      }
+    }
   }
 
   private Selection select(Origin origin, Observed observed) {
@@ -508,7 +572,9 @@ public final class ServiceChooser {
     for (ServiceEntry entry : view.entries()) {
       if (entry.instance().health() != HealthStatus.CRITICAL) {
         Identity identity = Identity.of(entry);
-        InstanceLoad load = requireNonNullElseGet(before.get(identity), InstanceLoad::new);
+        InstanceLoad load =
+            requireNonNullElseGet(
+                before.get(identity), () -> new InstanceLoad(baseline, settings.ejection));
         loads.put(identity, load);
         long left = load.ejectionLeftNanos(now);
         if (left > 0 && (validNanos == 0 || left < validNanos)) {
@@ -526,6 +592,9 @@ public final class ServiceChooser {
     private Strategy strategy = Strategy.leastLoaded();
     private SelectionPolicy policy = SelectionPolicy.DEFAULT;
     private Predicate<? super ServiceEntry> filter = entry -> true;
+    private IntFunction<CallOutcome> httpOutcomes = CallOutcome::ofHttpStatus;
+    private boolean ejection = true;
+    private final List<ChooserListener> listeners = new ArrayList<>();
     private String caller = "";
     private String zone = "";
     private RoundTrips roundTrips = RoundTrips.UNKNOWN;
@@ -542,6 +611,9 @@ public final class ServiceChooser {
       copy.strategy = strategy;
       copy.policy = policy;
       copy.filter = filter;
+      copy.httpOutcomes = httpOutcomes;
+      copy.ejection = ejection;
+      copy.listeners.addAll(listeners);
       copy.caller = caller;
       copy.zone = zone;
       copy.roundTrips = roundTrips;
@@ -572,7 +644,7 @@ public final class ServiceChooser {
       return policy.toBuilder().locality(Locality.SAME_ZONE).build();
     }
 
-    /** The strategy; least loaded by default. Use a separate object for each chooser. */
+    /** Sets how an instance is picked; {@link Strategy#leastLoaded} by default. */
     public Builder strategy(Strategy value) {
       strategy = requireNonNull(value, "strategy");
       return this;
@@ -590,6 +662,37 @@ public final class ServiceChooser {
      */
     public Builder filter(Predicate<? super ServiceEntry> value) {
       filter = requireNonNull(value, "filter");
+      return this;
+    }
+
+    /**
+     * Sets which responses count as errors, by their HTTP status code. The default is {@link
+     * CallOutcome#ofHttpStatus}. The setting applies to the calls of all adapters, and to {@link
+     * CallAttempt#end(int)}. The status of a gRPC call is first mapped to its HTTP status code, as
+     * {@code google.rpc.Code} defines.
+     *
+     * @param value returns {@link CallOutcome#SUCCESS}, {@link CallOutcome#CLIENT_ERROR} or {@link
+     *     CallOutcome#SERVER_ERROR}. Any other outcome counts as a server error, so that a call
+     *     with a response is never retried
+     */
+    public Builder httpOutcomes(IntFunction<CallOutcome> value) {
+      httpOutcomes = requireNonNull(value, "httpOutcomes");
+      return this;
+    }
+
+    /**
+     * Sets whether an instance that fails is ejected; true by default. Without ejection, calls that
+     * were never sent are still retried, and {@link Strategy#leastLoaded} still prefers the
+     * instances that work. But failures no longer move calls out of a preferred zone or subset.
+     */
+    public Builder ejection(boolean value) {
+      ejection = value;
+      return this;
+    }
+
+    /** Adds a listener for ejections and retries. Listeners are called in the order of adding. */
+    public Builder listener(ChooserListener value) {
+      listeners.add(requireNonNull(value, "listener"));
       return this;
     }
 
@@ -616,9 +719,9 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets the clock for drains, warm-ups and ejections, so that a test can control the time. By
-     * default, the chooser uses the system's clock, and measures ejections with {@link
-     * System#nanoTime}.
+     * Sets the clock for drains, warm-ups, ejections and the durations of calls, so that a test can
+     * control the time. By default, the chooser uses the system's clock, and measures durations
+     * with {@link System#nanoTime}.
      */
     public Builder clock(InstantSource value) {
       clock = requireNonNull(value, "clock");

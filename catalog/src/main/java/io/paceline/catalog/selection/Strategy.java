@@ -9,17 +9,14 @@ import java.util.random.RandomGenerator;
 
 /**
  * How a {@link ServiceChooser} picks one of the eligible instances. A strategy is safe for use by
- * many threads and allocates nothing. Use one object for each chooser, because round robin has a
- * state.
+ * many threads and allocates nothing. Several choosers may share one.
  */
 public final class Strategy {
   /** The golden ratio as a fraction of 2^64. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
-  private static final int DRAWS_MAX = 4;
-
   private interface Rule {
-    int choose(Shares shares, Loads loads, String key);
+    int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos, String key);
   }
 
   private final Rule rule;
@@ -32,36 +29,17 @@ public final class Strategy {
    * Returns the index of the chosen instance.
    *
    * @param shares not empty
+   * @param turn the position of the chooser in its round robin; not negative
    * @param loads what the caller observed
    * @param key the request's routing key; only {@link #rendezvousHash} uses it
    */
-  int choose(Shares shares, Loads loads, String key) {
-    return rule.choose(shares, loads, key);
+  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos, String key) {
+    return rule.choose(shares, turn, loads, nowNanos, key);
   }
 
   /** Weighted round robin: in any sequence of choices, each instance stays close to its share. */
   public static Strategy roundRobin() {
-    return roundRobin(ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
-  }
-
-  /**
-   * Weighted round robin. If weights differ, it steps through the shares by the golden ratio. This
-   * low-discrepancy sequence visits instances evenly and in proportion, and needs only a counter
-   * [1]. It starts at a random position, so that callers that start together do not all pick the
-   * same instance.
-   *
-   * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
-   */
-  static Strategy roundRobin(long firstTurn) {
-    AtomicLong turn = new AtomicLong(firstTurn);
-    return new Strategy(
-        (shares, loads, key) -> {
-          long next = turn.getAndIncrement();
-          if (shares.isUniform()) {
-            return (int) (next % shares.size());
-          }
-          return shares.at(((next * GOLDEN) >>> 11) * 0x1p-53);
-        });
+    return new Strategy((shares, turn, loads, now, key) -> ownerOf(turn.getAndIncrement(), shares));
   }
 
   /** Weighted random selection. Best for callers that make few calls. */
@@ -70,55 +48,62 @@ public final class Strategy {
   }
 
   static Strategy randomWeighted(Supplier<? extends RandomGenerator> random) {
-    return new Strategy((shares, loads, key) -> shares.at(random.get().nextDouble()));
+    return new Strategy((shares, turn, loads, now, key) -> shares.at(random.get().nextDouble()));
   }
 
   /**
-   * The less loaded of two random instances (Mitzenmacher's power of two choices; Envoy: least
-   * request). The load is the number of outstanding calls that the caller has reported; see {@link
-   * Chosen#begin}. They count more the longer the instance has answered none, so a frozen instance
-   * is avoided long before a timeout.
+   * A round robin in which an instance loses its turn to a better one. An instance is worse if it
+   * has more outstanding calls, if it has stopped responding, or if it is clearly slower or has
+   * clearly more errors than the others. Without such evidence, this is {@link #roundRobin}. It
+   * knows only the calls that are reported; see {@link Chosen#begin}.
    */
   public static Strategy leastLoaded() {
-    return leastLoaded(ThreadLocalRandom::current);
-  }
-
-  /**
-   * The power of two choices [1]: picks two instances at random and uses the one with less load
-   * relative to its share. Two are enough to keep the longest queue short. If each caller picked
-   * the least loaded of all, independent callers would overload the same idle instance.
-   *
-   * <p>[1] M. Mitzenmacher, "The power of two choices in randomized load balancing", IEEE
-   * Transactions on Parallel and Distributed Systems 12(10), 2001.
-   */
-  static Strategy leastLoaded(Supplier<? extends RandomGenerator> random) {
-    return new Strategy(
-        (shares, loads, key) -> {
-          RandomGenerator draws = random.get();
-          int first = shares.at(draws.nextDouble());
-          if (shares.size() == 1) {
-            return first;
-          }
-          int second = another(first, shares, draws);
-          double firstLoad = loads.cost(first) / shares.share(first);
-          double secondLoad = loads.cost(second) / shares.share(second);
-          return secondLoad < firstLoad ? second : first;
-        });
+    return new Strategy((shares, turn, loads, now, key) -> cheapest(shares, turn, loads, now));
   }
 
   /** Every caller maps the same key to the same instance while that instance is available. */
   public static Strategy rendezvousHash() {
-    return new Strategy((shares, loads, key) -> shares.rendezvous(StableHash.of(key)));
+    return new Strategy((shares, turn, loads, now, key) -> shares.rendezvous(StableHash.of(key)));
   }
 
-  /** Draws a second instance by weight. Falls back to the neighbour if the first keeps winning. */
-  private static int another(int first, Shares shares, RandomGenerator draws) {
-    for (int i = 0; i < DRAWS_MAX; i++) {
-      int second = shares.at(draws.nextDouble());
-      if (second != first) {
-        return second;
+  /**
+   * Returns the instance whose turn it is. If weights differ, turns step through the shares by the
+   * golden ratio. This low-discrepancy sequence visits instances evenly and in proportion, and
+   * needs only a counter [1].
+   *
+   * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
+   */
+  private static int ownerOf(long turn, Shares shares) {
+    return shares.isUniform()
+        ? (int) (turn % shares.size())
+        : shares.at(((turn * GOLDEN) >>> 11) * 0x1p-53);
+  }
+
+  /**
+   * Returns the instance with the lowest cost, and of several the next in turn. The search ends at
+   * the first idle instance, which usually is the one whose turn it is.
+   */
+  private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
+    long turn = turns.getAndIncrement();
+    int owner = ownerOf(turn, shares);
+    int best = owner;
+    double bestCost = loads.cost(owner, nowNanos);
+    int skipped = 0;
+    for (int step = 0; step < shares.size() && bestCost > Loads.IDLE; step++) {
+      int other = (int) ((turn + step) % shares.size());
+      // An instance with a small share is often idle, and must not get more calls for that reason.
+      double handicap =
+          shares.isUniform() ? 1 : Math.max(1, shares.share(owner) / shares.share(other));
+      double cost = other == owner ? bestCost : loads.cost(other, nowNanos) * handicap;
+      if (cost < bestCost) {
+        best = other;
+        bestCost = cost;
+        skipped = step;
       }
     }
-    return (first + 1) % shares.size();
+    if (skipped > 0 && shares.isUniform()) {
+      turns.addAndGet(skipped); // otherwise the neighbour of a bad instance would get two turns
+    }
+    return best;
   }
 }

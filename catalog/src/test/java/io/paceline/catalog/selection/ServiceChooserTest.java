@@ -2,6 +2,7 @@ package io.paceline.catalog.selection;
 
 import static io.paceline.catalog.eligibility.Instances.nodes;
 import static io.paceline.catalog.eligibility.Instances.on;
+import static io.paceline.catalog.selection.CallOutcome.CLIENT_ERROR;
 import static io.paceline.catalog.selection.CallOutcome.CONNECT_FAILURE;
 import static io.paceline.catalog.selection.CallOutcome.NO_RESPONSE;
 import static io.paceline.catalog.selection.CallOutcome.SERVER_ERROR;
@@ -30,7 +31,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -76,12 +76,9 @@ class ServiceChooserTest {
 
   private final Catalog catalog = new Catalog();
   private final AtomicLong nanos = new AtomicLong();
-  private final long seed = new Random().nextLong();
-  private final Random random = new Random(seed);
 
   private ServiceChooser.Builder chooser() {
     return ServiceChooser.builder(catalog.front, "web")
-        .strategy(Strategy.leastLoaded(() -> random))
         .clock(() -> Instant.ofEpochMilli(START_MILLIS).plusNanos(nanos.get()));
   }
 
@@ -145,7 +142,7 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     call(chooser, "a", Duration.ofMillis(1), SUCCESS);
     call(chooser, "b", Duration.ofSeconds(2), SUCCESS);
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isBetween(400, 600);
+    assertThat(choicesOf(chooser, "b")).isEqualTo(500);
   }
 
   /** Calls arrive in bursts, as they do after a pause of the caller, and never time out. */
@@ -172,7 +169,7 @@ class ServiceChooserTest {
       }
       pass(Duration.ofMillis(1));
     }
-    assertThat(lost).as("seed %s", seed).isLessThanOrEqualTo(100);
+    assertThat(lost).isLessThanOrEqualTo(100);
   }
 
   @ParameterizedTest
@@ -288,14 +285,171 @@ class ServiceChooserTest {
   }
 
   @Test
-  void five_server_errors_in_a_row_eject() {
+  void five_server_errors_in_a_row_eject_for_five_seconds_each_time() {
     ServiceChooser chooser = chooserOf("a", "b");
-    for (int i = 0; i < 9; i++) {
-      call(chooser, "b", i == 4 ? SUCCESS : SERVER_ERROR);
+    assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(5);
+    assertReturnsAfter(chooser, 5);
+    assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(1);
+    assertReturnsAfter(chooser, 5);
+  }
+
+  @Test
+  void it_takes_more_errors_to_eject_while_working_instances_have_runs_of_errors_too() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    calls(chooser, "a", 3, SERVER_ERROR);
+    call(chooser, "a", SUCCESS);
+    assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(5 + 4 * 3);
+  }
+
+  @Test
+  void it_takes_more_errors_to_eject_an_instance_that_is_still_working_on_calls() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    List<CallAttempt> running = List.of(chosen(chooser, "b").begin(), chosen(chooser, "b").begin());
+    assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(5 + running.size());
+  }
+
+  @Test
+  void client_errors_never_eject() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    calls(chooser, "b", 1_000, CLIENT_ERROR);
+    assertThat(chooser.isEjected(on("b"))).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLIENT_ERROR", "SERVER_ERROR"})
+  void an_instance_is_avoided_for_its_errors_only_while_the_others_have_fewer(CallOutcome error) {
+    ServiceChooser chooser = chooserOf("a", "b");
+    calls(chooser, "a", 100, SUCCESS);
+    calls(chooser, "b", 4, error);
+    pass(Duration.ofSeconds(1));
+    assertThat(choicesOf(chooser, "b")).isZero();
+
+    calls(chooser, "a", 1_000, CLIENT_ERROR);
+    pass(Duration.ofMinutes(1));
+    assertThat(choicesOf(chooser, "b")).isEqualTo(500);
+  }
+
+  @Test
+  void a_slow_instance_is_avoided_and_gets_its_share_again_after_it_has_recovered() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    assertThat(callsToB(chooser, Duration.ofMillis(200))).isLessThan(30);
+    callsToB(chooser, Duration.ofMillis(2));
+    assertThat(callsToB(chooser, Duration.ofMillis(2))).isEqualTo(500);
+  }
+
+  @Test
+  void an_instance_that_is_a_little_slower_keeps_its_share() {
+    assertThat(callsToB(chooserOf("a", "b"), Duration.ofMillis(3))).isEqualTo(500);
+  }
+
+  /** Makes 1,000 calls, 20 ms apart. Those to "a" take 2 ms. */
+  private int callsToB(ServiceChooser chooser, Duration atB) {
+    int count = 0;
+    for (int i = 0; i < 1_000; i++) {
+      CallAttempt attempt = chooser.choose().orElseThrow().begin();
+      boolean isB = node(attempt).equals("b");
+      pass(isB ? atB : Duration.ofMillis(2));
+      attempt.end(SUCCESS);
+      pass(Duration.ofMillis(20));
+      count += isB ? 1 : 0;
     }
+    return count;
+  }
+
+  @Test
+  void the_turns_go_on_in_their_order_when_an_instance_is_ejected() {
+    ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e");
+    for (String[] pair : new String[][] {{"b", "c"}, {"d", "e"}, {"e", "a"}}) {
+      call(chooser, pair[0], CONNECT_FAILURE);
+      assertThat(chosenNode(chooser)).isEqualTo(pair[1]);
+    }
+  }
+
+  @Test
+  void a_setting_decides_which_statuses_are_errors() {
+    catalog.put(on("a"));
+    ServiceChooser chooser =
+        chooser().httpOutcomes(status -> status == 429 ? SERVER_ERROR : SUCCESS).build();
+    for (int status : new int[] {500, 429}) {
+      assertThat(chooser.isEjected(on("a"))).isFalse();
+      for (int i = 0; i < 5; i++) {
+        chosen(chooser, "a").begin().end(status);
+      }
+    }
+    assertThat(chooser.isEjected(on("a"))).isTrue();
+  }
+
+  @Test
+  void no_setting_lets_a_call_with_a_response_be_retried() {
+    chooserOf("a", "b");
+    CallAttempt attempt = chosen(chooser().httpOutcomes(s -> CONNECT_FAILURE).build(), "a").begin();
+    attempt.end(503);
+    assertThat(attempt.retry()).isEmpty();
+  }
+
+  @Test
+  void without_ejection_a_failing_instance_stays_selected_and_its_calls_are_retried() {
+    chooserOf("a", "b");
+    ServiceChooser chooser = chooser().ejection(false).build();
+    calls(chooser, "b", 10, NO_RESPONSE);
+    assertThat(call(chooser, "b", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
+        .contains("a");
     assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
-    call(chooser, "b", SERVER_ERROR);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
+  }
+
+  @Test
+  void a_listener_hears_of_ejections_retries_and_a_used_up_budget_although_another_throws() {
+    List<String> events = new ArrayList<>();
+    ChooserListener throwing =
+        new ChooserListener() {
+          @Override
+          public void onEjection(ServiceEntry instance, CallOutcome cause, Duration duration) {
+            throw new IllegalStateException("a bug in the application");
+          }
+        };
+    ChooserListener recording =
+        new ChooserListener() {
+          @Override
+          public void onEjection(ServiceEntry instance, CallOutcome cause, Duration duration) {
+            events.add("ejected " + instance.node().name() + " " + cause + " " + duration);
+          }
+
+          @Override
+          public void onRetry(ServiceEntry failed, ServiceEntry next) {
+            events.add("retry " + failed.node().name() + " " + next.node().name());
+          }
+
+          @Override
+          public void onRetryBudgetExhausted(ServiceEntry failed) {
+            events.add("no retry " + failed.node().name());
+          }
+        };
+    chooserOf("a", "b");
+    ServiceChooser chooser = chooser().listener(throwing).listener(recording).build();
+    Chosen a = chosen(chooser, "a");
+    for (int i = 0; i < 200; i++) {
+      CallAttempt attempt = a.begin();
+      attempt.end(CONNECT_FAILURE);
+      attempt.retry().ifPresent(CallAttempt::close);
+    }
+    assertThat(events)
+        .startsWith("ejected a CONNECT_FAILURE PT5S", "retry a b")
+        .contains("no retry a")
+        .hasSize(201);
+  }
+
+  private int errorsUntilEjected(ServiceChooser chooser, String node) {
+    int errors = 0;
+    for (; !chooser.isEjected(on(node)) && errors < 1_000; errors++) {
+      call(chooser, node, SERVER_ERROR);
+    }
+    return errors;
+  }
+
+  private void calls(ServiceChooser chooser, String node, int count, CallOutcome outcome) {
+    for (int i = 0; i < count; i++) {
+      call(chooser, node, outcome);
+    }
   }
 
   @Test
@@ -305,7 +459,7 @@ class ServiceChooserTest {
     assertThat(choicesOf(chooser, "b")).isZero();
     attempt.close();
     attempt.end(CONNECT_FAILURE);
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isBetween(400, 600);
+    assertThat(choicesOf(chooser, "b")).isEqualTo(500);
   }
 
   @ParameterizedTest

@@ -15,22 +15,24 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StrategyTest {
-  private static final Loads IDLE = index -> 0;
+  private static final Loads IDLE = (index, now) -> Loads.IDLE;
 
-  private final long seed = new Random().nextLong();
+  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
   private final Random random = new Random(seed);
+  private final AtomicLong turn = new AtomicLong(random.nextInt(1_000_000));
 
   @Test
   void round_robin_takes_turns_wherever_it_begins() {
     Shares three = select(many(3));
     for (int first : new int[] {0, 1, 2, Integer.MAX_VALUE - 1}) {
-      Strategy turns = Strategy.roundRobin(first);
+      turn.set(first);
       List<Integer> chosen = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        chosen.add(turns.choose(three, IDLE, ""));
+        chosen.add(choose(Strategy.roundRobin(), three, IDLE, ""));
       }
       assertThat(chosen).as("from %s", first).containsExactlyInAnyOrder(0, 1, 2);
     }
@@ -39,10 +41,9 @@ class StrategyTest {
   @Test
   void weighted_round_robin_keeps_each_instance_near_its_share_in_any_sequence() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
-    Strategy turns = Strategy.roundRobin(random.nextInt(1_000_000));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
-      count[turns.choose(selection, IDLE, "")]++;
+      count[choose(Strategy.roundRobin(), selection, IDLE, "")]++;
       for (int k = 0; k < 3; k++) {
         assertThat((double) count[k])
             .as("choice %s, seed %s", i, seed)
@@ -60,26 +61,39 @@ class StrategyTest {
   }
 
   @Test
-  void the_most_loaded_of_all_is_never_the_choice_of_two() {
-    Loads loads = index -> index == 2 ? 100 : index;
-    int[] count = choices(Strategy.leastLoaded(() -> random), select(many(4)), loads);
-    assertThat(count[2]).as("seed %s", seed).isZero();
-    assertThat(count[0]).as("seed %s", seed).isGreaterThan(count[1]);
-    assertThat(count[3]).as("seed %s", seed).isPositive();
+  void instances_with_the_same_load_take_turns() {
+    Loads busy = (index, now) -> 7;
+    assertThat(choices(Strategy.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);
+    assertThat(choices(Strategy.leastLoaded(), select(many(4)), busy)).containsOnly(5_000);
   }
 
   @Test
-  void load_is_compared_relative_to_the_share() {
+  void the_turns_of_loaded_instances_are_shared_evenly_by_the_others() {
+    Loads loads = (index, now) -> index < 4 ? 3 : 2;
+    assertThat(choices(Strategy.leastLoaded(), select(many(8)), loads))
+        .containsExactly(0, 0, 0, 0, 5_000, 5_000, 5_000, 5_000);
+  }
+
+  @Test
+  void idle_instances_get_calls_by_their_weights() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
-    assertThat(choices(Strategy.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0])
-        .isZero();
-    assertThat(choices(Strategy.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1])
-        .isZero();
+    assertThat(choices(Strategy.leastLoaded(), selection, IDLE)[0])
+        .as("seed %s", seed)
+        .isBetween(3_990, 4_010);
+  }
+
+  @Test
+  void an_instance_with_a_small_weight_takes_a_turn_only_if_the_other_is_that_much_more_loaded() {
+    Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
+    assertThat(choices(Strategy.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 3)[0])
+        .as("seed %s", seed)
+        .isBetween(3_990, 4_010);
+    assertThat(choices(Strategy.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 5)[1]).isZero();
   }
 
   @Test
   void one_instance_is_always_the_least_loaded() {
-    assertThat(Strategy.leastLoaded(() -> random).choose(select(many(1)), IDLE, "")).isZero();
+    assertThat(choose(Strategy.leastLoaded(), select(many(1)), (i, now) -> 9, "")).isZero();
   }
 
   @Test
@@ -88,8 +102,8 @@ class StrategyTest {
     Strategy rendezvous = Strategy.rendezvousHash();
     int[] count = new int[3];
     for (int i = 0; i < 20_000; i++) {
-      int chosen = rendezvous.choose(selection, IDLE, "key-" + i);
-      assertThat(rendezvous.choose(selection, IDLE, "key-" + i)).isEqualTo(chosen);
+      int chosen = choose(rendezvous, selection, IDLE, "key-" + i);
+      assertThat(choose(rendezvous, selection, IDLE, "key-" + i)).isEqualTo(chosen);
       count[chosen]++;
     }
     assertThat(count[0] / 20_000.0).isEqualTo(0.1, offset(0.02));
@@ -104,18 +118,22 @@ class StrategyTest {
     Strategy rendezvous = Strategy.rendezvousHash();
     int moved = 0;
     for (int i = 0; i < 10_000; i++) {
-      int was = rendezvous.choose(before, IDLE, "key-" + i);
-      int is = rendezvous.choose(after, IDLE, "key-" + i);
+      int was = choose(rendezvous, before, IDLE, "key-" + i);
+      int is = choose(rendezvous, after, IDLE, "key-" + i);
       moved += was == 9 ? 1 : 0;
       assertThat(is == was || was == 9).as("key %s", i).isTrue();
     }
     assertThat(moved / 10_000.0).isEqualTo(0.1, offset(0.02));
   }
 
-  private static int[] choices(Strategy strategy, Shares selection, Loads loads) {
+  private int choose(Strategy strategy, Shares selection, Loads loads, String key) {
+    return strategy.choose(selection, turn, loads, 0, key);
+  }
+
+  private int[] choices(Strategy strategy, Shares selection, Loads loads) {
     int[] count = new int[selection.size()];
     for (int i = 0; i < 20_000; i++) {
-      count[strategy.choose(selection, loads, "")]++;
+      count[choose(strategy, selection, loads, "")]++;
     }
     return count;
   }
