@@ -188,10 +188,15 @@ public final class SortedTree<K extends Comparable<K>, V> {
    * a Fisher-Yates shuffle that stops early, and stores only the positions that it has swapped.
    */
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter) {
+    return random(random, count, filter, size());
+  }
+
+  /** Returns random values that pass the filter, but examines at most {@code drawsMax} values. */
+  public List<V> random(RandomGenerator random, int count, Predicate<V> filter, int drawsMax) {
     List<V> values = values();
     List<V> chosen = new ArrayList<>(Math.min(count, size()));
     Map<Integer, Integer> swapped = new HashMap<>();
-    for (int i = 0; i < size() && chosen.size() < count; i++) {
+    for (int i = 0; i < Math.min(drawsMax, size()) && chosen.size() < count; i++) {
       int drawn = i + random.nextInt(size() - i);
       V value = values.get(swapped.getOrDefault(drawn, drawn));
       swapped.put(drawn, swapped.getOrDefault(i, i));

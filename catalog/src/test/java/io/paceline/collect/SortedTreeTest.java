@@ -69,6 +69,13 @@ class SortedTreeTest {
   }
 
   @Test
+  void a_random_selection_without_matches_stops_at_its_limit_of_draws() {
+    List<Integer> visited = new ArrayList<>();
+    assertThat(upTo(1_000).random(new Random(1), 3, value -> !visited.add(value), 64)).isEmpty();
+    assertThat(visited).hasSize(64);
+  }
+
+  @Test
   void a_range_includes_its_start_and_excludes_its_end() {
     SortedTree<Integer, Integer> tree = upTo(2_000).without(1_024);
     assertThat(tree.range(1_022, 1_026)).containsExactly(1_022, 1_023, 1_025);

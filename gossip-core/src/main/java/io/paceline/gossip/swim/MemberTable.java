@@ -298,7 +298,12 @@ final class MemberTable {
 
   /** Up to {@code count} different random members that pass the filter. */
   List<SwimMember> random(int count, Predicate<SwimMember> filter) {
-    return index.byName.random(random, count, slot -> filter.test(slot.member())).stream()
+    return random(count, filter, size());
+  }
+
+  /** Returns random members that pass the filter, but examines at most {@code drawsMax}. */
+  List<SwimMember> random(int count, Predicate<SwimMember> filter, int drawsMax) {
+    return index.byName.random(random, count, slot -> filter.test(slot.member()), drawsMax).stream()
         .map(Slot::member)
         .toList();
   }

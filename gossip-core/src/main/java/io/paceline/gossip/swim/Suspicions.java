@@ -27,6 +27,12 @@ final class Suspicions {
   /** A suspect gets time for this many, also after a late confirmation or a peer's verdict. */
   private static final int REMINDERS_MIN = 5;
 
+  /**
+   * How many members a reminder examines to find alive ones. In a mass failure nearly all are
+   * suspect, and each of them would otherwise cause a scan of the whole table.
+   */
+  private static final int DRAWS_MAX = 64;
+
   private final SwimCore core;
   private final ObjLongConsumer<String> onExpired;
   private final long reminderIntervalNanos;
@@ -176,7 +182,8 @@ final class Suspicions {
               m ->
                   m.state() == SwimState.ALIVE
                       && !core.isLocal(m.name())
-                      && !m.name().equals(suspect.name()));
+                      && !m.name().equals(suspect.name()),
+              DRAWS_MAX);
       for (SwimMember member : asked) {
         core.out.packet(member.address(), List.of(original), false);
       }
