@@ -58,7 +58,7 @@ final class Membership {
     this.joined = joined;
     this.local = local;
     this.gossip = gossip;
-    this.unverified = new UnverifiedMembers(core, pings);
+    this.unverified = new UnverifiedMembers(core, pings, (leave, now) -> onDead(now, null, leave));
     this.localName = localName;
     this.challenges = challenges;
     this.checks = new IncarnationChecks(core);
@@ -112,7 +112,7 @@ final class Membership {
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
     boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
-    SwimMember namesake = namesakeOf(alive);
+    SwimMember namesake = namesakeOf(alive, "");
     if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
       core.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
     } else if (core.isLocal(alive.node()) && !elsewhere) {
@@ -200,8 +200,18 @@ final class Membership {
     core.delegate.onMemberRefused(nowNanos, alive.node(), alive.address());
   }
 
-  /** It is certain that the claim is true, but the table may have changed since it was made. */
+  /**
+   * It is certain that the claim is true, but the table may have changed since it was made. If
+   * another process has taken the name meanwhile, in any spelling, the claim is dropped. When it is
+   * repeated, it is handled as a conflict.
+   */
   private void onConfirmed(long nowNanos, Alive alive) {
+    if (namesakeOf(alive, "") == null) {
+      acceptConfirmed(nowNanos, alive);
+    }
+  }
+
+  private void acceptConfirmed(long nowNanos, Alive alive) {
     SwimMember known = core.table.get(alive.node());
     if (known == null) {
       onNewMember(nowNanos, alive, true);
@@ -322,10 +332,15 @@ final class Membership {
    * namesake, and the catalog decides which of them has the name in DNS (ADR 120).
    */
 
-  /** The living member that a claim conflicts with because their names differ only in case. */
-  private @Nullable SwimMember namesakeOf(Alive alive) {
+  /**
+   * The living member that a claim conflicts with because their names differ only in case.
+   *
+   * @param silent the name of a member that does not count; may be empty
+   */
+  private @Nullable SwimMember namesakeOf(Alive alive, String silent) {
     for (SwimMember other : core.table.namesakes(alive.node())) {
       if (other.state().isUp()
+          && !other.name().equals(silent)
           && core.delegate.ignoresCaseOfNames(other.meta())
           && core.delegate.ignoresCaseOfNames(alive.meta())) {
         return other;
@@ -377,8 +392,8 @@ final class Membership {
         && known.address().equals(pinged.address())
         && known.incarnation() == pinged.incarnation()) {
       accept(nowNanos, known, alive);
-    } else {
-      onConfirmed(nowNanos, alive);
+    } else if (namesakeOf(alive, pinged.name()) == null) {
+      acceptConfirmed(nowNanos, alive);
     }
   }
 
@@ -545,6 +560,11 @@ final class Membership {
    */
   void onDead(long nowNanos, @Nullable PeerAddress sender, Dead dead) {
     SwimMember known = core.table.get(dead.node());
+    boolean mayJoin =
+        known == null || (known.state().isDown() && dead.incarnation() > known.incarnation());
+    if (mayJoin && dead.left() && !core.isLocal(dead.node()) && unverified.holdBack(dead)) {
+      return;
+    }
     if (known != null && isUnordered(nowNanos, sender, known, dead.incarnation())) {
       return;
     }

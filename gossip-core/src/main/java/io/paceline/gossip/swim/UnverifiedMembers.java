@@ -1,6 +1,9 @@
 package io.paceline.gossip.swim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
@@ -10,6 +13,7 @@ import io.paceline.ratelimit.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
  * stage is rate-limited, so that a non-member cannot cause more packets than it sends.
+ *
+ * <p>A member still acks for a moment after it has left. So a leave that overtakes the ack is held
+ * back, and is applied after it.
  */
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
@@ -49,15 +56,25 @@ final class UnverifiedMembers {
     }
   }
 
+  /** What the candidates with one name share. */
+  private static final class Name {
+    private int candidates;
+    private @Nullable Dead leave;
+  }
+
   private final SwimCore core;
+  private final ObjLongConsumer<Dead> onLeave;
   private final PendingPings pings;
   private final TokenBucket names = new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
   private final TokenBucket forwarded = new TokenBucket(SwimLimits.FORWARDED_MEMBERS_PER_SECOND);
   private final TokenBucket fallbacks = new TokenBucket(SwimLimits.UNVERIFIED_FALLBACKS_PER_SECOND);
   private final Map<Key, Candidate> asked = new HashMap<>(); // looked up, never iterated
+  private final Map<String, Name> byName = new HashMap<>(); // looked up, never iterated
 
-  UnverifiedMembers(SwimCore core, PendingPings pings) {
+  /** {@code onLeave} gets a leave that was held back, and the time. */
+  UnverifiedMembers(SwimCore core, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
     this.core = core;
+    this.onLeave = onLeave;
     this.pings = pings;
   }
 
@@ -82,6 +99,15 @@ final class UnverifiedMembers {
     return asked.isEmpty();
   }
 
+  /** Holds a leave back if its name is being verified, and returns whether it is. */
+  boolean holdBack(Dead leave) {
+    Name name = byName.get(leave.node());
+    if (name != null && (name.leave == null || leave.incarnation() > name.leave.incarnation())) {
+      name.leave = leave;
+    }
+    return name != null;
+  }
+
   /** Pings the claimed name at its address, unless it is being verified already or too many are. */
   void verify(long nowNanos, Alive claim, Confirmed onConfirmed) {
     Key key = new Key(claim.node(), claim.address());
@@ -94,6 +120,7 @@ final class UnverifiedMembers {
       Candidate candidate =
           new Candidate(key, pings.addUnguessable(key.name, key.address), onConfirmed, claim);
       asked.put(key, candidate);
+      byName.computeIfAbsent(key.name, first -> new Name()).candidates++;
       candidate.ping.whenAcked((now, from, ack) -> onAck(now, candidate));
       attempt(nowNanos, candidate);
     }
@@ -110,6 +137,7 @@ final class UnverifiedMembers {
     if (of.attempts == ATTEMPTS_MAX) {
       end(of);
       core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
+      releaseLeave(nowNanos, of.key.name);
       return;
     }
     of.attempts++;
@@ -144,6 +172,20 @@ final class UnverifiedMembers {
   private void onAck(long nowNanos, Candidate of) {
     end(of);
     of.onConfirmed.accept(nowNanos, of.claim);
+    releaseLeave(nowNanos, of.key.name);
+  }
+
+  /** A candidate has ended. If others have its name, the leave may be held back again. */
+  private void releaseLeave(long nowNanos, String node) {
+    Name name = requireNonNull(byName.get(node));
+    Dead leave = name.leave;
+    name.leave = null;
+    if (--name.candidates == 0) {
+      byName.remove(node);
+    }
+    if (leave != null) {
+      onLeave.accept(leave, nowNanos);
+    }
   }
 
   private void end(Candidate of) {

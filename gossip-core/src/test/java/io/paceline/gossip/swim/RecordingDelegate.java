@@ -11,6 +11,7 @@ final class RecordingDelegate implements SwimDelegate {
   final List<String> rememberedDead = new ArrayList<>();
   final List<String> verifying = new ArrayList<>();
   boolean watches;
+  boolean ignoresCase;
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
 
@@ -30,6 +31,11 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public boolean hasBroadcasts() {
     return false;
+  }
+
+  @Override
+  public boolean ignoresCaseOfNames(Bytes meta) {
+    return ignoresCase;
   }
 
   @Override

@@ -80,6 +80,50 @@ class UnverifiedMembersTest {
   }
 
   @Test
+  void a_leave_that_overtakes_the_first_ack_is_applied_after_it() {
+    a.receive(B, alive(1, "b"));
+    a.receive(B, new Dead(1, "b", "b"));
+    a.ack(pingTo(B));
+
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.LEFT);
+  }
+
+  @Test
+  void a_leave_that_overtakes_the_ack_of_a_returning_member_is_applied_after_it() {
+    letIn("b");
+    a.receive(B, new Dead(1, "b", "c"));
+    a.pass(1_500);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+
+    a.receive(B, alive(2, "b"));
+    a.receive(B, new Dead(2, "b", "b"));
+    a.ack(pingTo(B));
+
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.LEFT);
+  }
+
+  @Test
+  void the_leave_of_an_earlier_run_does_not_remove_a_new_member() {
+    a.receive(B, alive(2, "b"));
+    a.receive(B, new Dead(1, "b", "b"));
+    a.ack(pingTo(B));
+
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void of_two_spellings_that_are_verified_at_once_only_the_first_becomes_a_member() {
+    a.delegate.ignoresCase = true;
+    a.receive(B, claim("n1", B));
+    a.receive(C, claim("N1", C));
+    a.ack(pingTo(B));
+    a.ack(pingTo(C));
+
+    assertThat(a.stateOf("n1")).isEqualTo(SwimState.ALIVE);
+    assertThat(a.swim.member("N1")).isNull();
+  }
+
+  @Test
   @Promise("L2")
   void a_name_that_never_acks_expires_without_being_listed_or_rebroadcast() {
     letIn("b");
