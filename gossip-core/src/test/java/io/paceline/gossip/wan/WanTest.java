@@ -364,6 +364,19 @@ final class WanTest {
   }
 
   @Test
+  void a_first_gateway_whose_link_is_down_leaves_the_answers_of_its_peers_current()
+      throws Exception {
+    GossipNode plain = start(member("east", "plain"));
+    await(plain.wan()::isReady);
+
+    List<String> seed = List.of("127.0.0.1:" + plain.address().getPort());
+    start(member("east", "e").seeds(seed).wan(candidate().join(List.of("127.0.0.1:1")).build()));
+    await(() -> !status(plain).gateways().isEmpty());
+
+    assertThat(plain.catalog().lookup("typo").isAbsent()).isTrue();
+  }
+
+  @Test
   void a_node_without_gateways_is_idle() throws Exception {
     GossipNode node = start(member("West", "w"));
 

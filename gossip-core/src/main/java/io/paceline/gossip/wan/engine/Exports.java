@@ -37,8 +37,6 @@ final class Exports {
   /** By then, subscribers have moved to a gateway with a current catalog, if there is one. */
   private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
-
   private static final Freshness AT_LIMIT = Cause.LIMIT.unknown("too little memory");
 
   /**
@@ -203,7 +201,7 @@ final class Exports {
       ageNanos = 0;
     }
     if (!freshness.isCurrent()) {
-      content.put(TopicContent.INCOMPLETE, PRESENT);
+      content.put(TopicContent.INCOMPLETE, TopicContent.PRESENT);
       int seen = content.size();
       if (holds(source) && !state.policy.expires(staleNanos())) {
         topic.entries.values().forEach(content::putIfAbsent);
@@ -260,7 +258,7 @@ final class Exports {
               ? !catalog.freshness().isCurrent()
               : isListed(catalog.service(key), directory.name.reader(), was);
       if (is != was) {
-        changes.put(key, is ? PRESENT : Bytes.EMPTY);
+        changes.put(key, is ? TopicContent.PRESENT : Bytes.EMPTY);
       }
     }
     directory.export(changes, 0);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,9 @@ final class ImportedCatalog {
   private final Set<String> unlisted = new LinkedHashSet<>();
   private final Set<String> overLimit = new LinkedHashSet<>();
   private @Nullable Import directory;
+
+  /** The result of {@link #exportedNames}; null after a change of the directory. */
+  private @Nullable Set<String> exportedNames;
 
   /** The services whose subscription or freshness may have to change. */
   private final Set<String> dirty = new LinkedHashSet<>();
@@ -124,8 +128,8 @@ final class ImportedCatalog {
    * @param route the freshness of the route to the datacenter
    */
   Snapshot refresh(Freshness route) {
-    // A gateway has the directory ready for members that first need it during a cut.
-    if (directory == null && (state.serving || !wanted.isEmpty())) {
+    // Even if nothing is wanted yet: the first query may come during a cut.
+    if (directory == null) {
       directory = open(TopicName.DIRECTORY, false);
     }
     boolean wasCurrent = shown.offered != null && shown.ofUnlisted.isCurrent();
@@ -141,6 +145,20 @@ final class ImportedCatalog {
       reconcile(service, wasCurrent);
     }
     return show();
+  }
+
+  /** The names in the directory, or the stored ones until it has arrived. Immutable. */
+  Set<String> exportedNames() {
+    if (directory == null || !directory.topic.hasCopy()) {
+      return state.storedDirectories.getOrDefault(datacenter, Set.of());
+    }
+    if (exportedNames == null) {
+      exportedNames =
+          directory.topic.entries.values().keySet().stream()
+              .filter(Names::isValid)
+              .collect(Collectors.toUnmodifiableSet());
+    }
+    return exportedNames;
   }
 
   /** Ends all subscriptions. */
@@ -253,6 +271,7 @@ final class ImportedCatalog {
               state.nowNanos, "datacenter " + datacenter + " may lack instances");
     }
     if (one.topic.name.isDirectory()) {
+      exportedNames = null;
       onListed(changes);
     } else {
       decode(one, changes);

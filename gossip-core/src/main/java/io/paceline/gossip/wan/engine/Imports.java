@@ -115,12 +115,21 @@ final class Imports {
           state.nowNanos - route.ageNanos(), name + " has no current catalog at its gateways");
     }
     return state.policy.expires(state.since(destination.lostNanos))
-        ? Cause.UNAVAILABLE.unknown(name + " is unreachable")
+        ? Cause.UNAVAILABLE.unknown(name + " is unreachable; if it is gone, set --wan-unlink")
         : Cause.UNAVAILABLE.stale(destination.lostNanos, name + " is unreachable");
   }
 
   List<RemoteDatacenter> datacenters() {
     return shown;
+  }
+
+  /** The names that each linked datacenter exports, for the next run. */
+  Map<String, Set<String>> directories() {
+    Map<String, Set<String>> directories = new TreeMap<>();
+    routes
+        .linked()
+        .forEach(each -> directories.put(each.name(), catalog(each.name()).exportedNames()));
+    return directories;
   }
 
   Map<String, Duration> lag() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -218,16 +219,24 @@ final class Topic {
       becomeStale(currentUntilNanos); // no change is accepted while a request is pending
     }
     expire();
-    assumeEmptyDirectory();
+    useStoredDirectory();
   }
 
-  /** Without a directory every name is unknown, which must end even if its datacenter is gone. */
-  private void assumeEmptyDirectory() {
+  /**
+   * Without a directory every name is unknown, which must end even if its datacenter is gone. The
+   * stored one is only the fallback, because it lacks what was exported while this member was down.
+   */
+  private void useStoredDirectory() {
     if (name.isDirectory()
         && !hasCopy
         && upstream == null
-        && state.since(upstreamSinceNanos) >= WanLimits.UNKNOWN_NANOS) {
-      apply(Map.of(), state.since(upstreamSinceNanos));
+        && state.since(upstreamSinceNanos) >= WanLimits.LINK_WAIT_NANOS) {
+      Set<String> stored =
+          name.reader().equals(state.pool.datacenter())
+              ? state.storedDirectories.getOrDefault(name.datacenter(), Set.of())
+              : Set.of();
+      apply(TopicContent.directory(stored), state.since(upstreamSinceNanos));
+      charge();
     }
   }
 

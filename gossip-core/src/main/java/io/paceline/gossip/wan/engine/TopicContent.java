@@ -11,12 +11,16 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The content of a topic: opaque values by key, with their digest and size. */
 final class TopicContent {
   /** The key that is present while the origin may lack entries. No instance or service has it. */
   static final String INCOMPLETE = "";
+
+  /** The value of a key that only has to exist: a name in a directory, or {@link #INCOMPLETE}. */
+  static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
 
   /** About what a map entry with its objects takes. */
   private static final int OVERHEAD_BYTES = 128;
@@ -28,6 +32,13 @@ final class TopicContent {
 
   TopicContent(TopicName topic) {
     this.topic = topic;
+  }
+
+  /** The entries of a directory that lists these services. */
+  static Map<String, Bytes> directory(Set<String> services) {
+    Map<String, Bytes> entries = new TreeMap<>();
+    services.forEach(service -> entries.put(service, PRESENT));
+    return entries;
   }
 
   /** What an entry counts against the size of a message; more than it takes in a message. */

@@ -47,14 +47,14 @@ public final class WanEngine {
   /** The freshness of what is about to arrive, so that a query may wait for it. */
   public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
-  private static final Freshness UNLINKED =
-      Cause.UNAVAILABLE.unknown("no gateway has reached the linked datacenters yet");
-
   /** A new gateway waits this long to be dialled. Its peers retry every 3 s. */
   private static final long DIAL_BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** By then, a start without faults has found the linked datacenters. */
-  private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** A gateway has told its members of the datacenters by then, unless it is out of order. */
+  private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  /** Directories may change many times a second, and each write replaces the whole file. */
+  private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** A member that has just joined is still fetching the catalog, and would export only a part. */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -74,7 +74,8 @@ public final class WanEngine {
   private final Links links;
   private final DeadlineQueue timers = new DeadlineQueue();
 
-  private List<String> stored = List.of();
+  private @Nullable WanMemory stored;
+  private long storedNanos;
   private long startedNanos;
   private long servingSinceNanos;
   private boolean hasCatalog;
@@ -92,6 +93,7 @@ public final class WanEngine {
     state = new WanState(config, pool, random, out);
     state.nowNanos = nowNanos;
     startedNanos = nowNanos;
+    storedNanos = nowNanos;
     exports = new Exports(state);
     routes = new Routes(state, exports, this::onTopologyChanged);
     topics = new Topics(state, routes, exports);
@@ -99,6 +101,7 @@ public final class WanEngine {
     standby = new Standby(state, routes);
     links = new Links(state, routes, topics, standby, this::onTopologyChanged);
     state.poolId = memory.poolId;
+    state.storedDirectories = memory.directories;
     routes.restore(memory.routes);
     links.updateJoined();
     timers.at(nowNanos, this::onTick);
@@ -180,12 +183,10 @@ public final class WanEngine {
     return imports.datacenters();
   }
 
-  /** Whether {@link #datacenters} is complete. */
+  /** Whether {@link #datacenters} is complete. If no gateway says so in time, it counts as such. */
   public Freshness freshness() {
-    if (state.knowsDatacenters || !state.pool.hasCandidate()) {
-      return Freshness.CURRENT;
-    }
-    return state.since(startedNanos) < STARTING_NANOS ? PENDING : UNLINKED;
+    boolean awaited = !state.knowsDatacenters && state.pool.hasCandidate();
+    return awaited && state.since(startedNanos) < STARTING_NANOS ? PENDING : Freshness.CURRENT;
   }
 
   /** The state as of the last input. */
@@ -293,14 +294,15 @@ public final class WanEngine {
 
   /**
    * One link brings the routes of all datacenters that are connected, so a further join address
-   * that stays silent is not waited for. If all stay silent, the wait ends as that for a directory.
+   * that stays silent is not waited for. A datacenter that was never linked is not waited for long:
+   * no member has had its services.
    */
   private boolean hasFoundDatacenters() {
     return state.serving
         && state.since(servingSinceNanos) >= DIAL_BACK_NANOS
         && (!routes.destinations().isEmpty()
             || !links.expectsLink()
-            || state.since(servingSinceNanos) >= WanLimits.UNKNOWN_NANOS);
+            || state.since(servingSinceNanos) >= WanLimits.LINK_WAIT_NANOS);
   }
 
   private void changeCatalog(CatalogSnapshot catalog) {
@@ -388,13 +390,13 @@ public final class WanEngine {
     store();
   }
 
-  /** Other members get the datacenters from their gateway. */
   private void store() {
-    List<Route> known = state.config.isCandidate() ? routes.remembered() : List.of();
-    List<String> lines = new WanMemory(state.poolId, known).lines();
-    if (!lines.equals(stored)) {
-      stored = lines;
-      state.out.store(lines);
+    WanMemory memory = new WanMemory(state.poolId, routes.remembered(), imports.directories());
+    if (stored == null || !memory.hasContentOf(stored)) {
+      stored = memory;
+      storedNanos = state.nowNanos;
+      state.storedDirectories = memory.directories;
+      state.out.store(memory.lines());
     }
   }
 
@@ -412,5 +414,8 @@ public final class WanEngine {
       onDatacentersKnown();
     }
     links.dial();
+    if (state.since(storedNanos) >= STORE_PAUSE_NANOS) {
+      store();
+    }
   }
 }

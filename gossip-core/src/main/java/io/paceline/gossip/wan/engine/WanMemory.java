@@ -3,25 +3,37 @@ package io.paceline.gossip.wan.engine;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an engine starts with: the id of its pool, and the datacenters that it knew before a
- * restart. It is stored as lines, each a message in Base64. Immutable.
+ * restart, with the names that they exported. It is stored as lines, each a message in Base64.
+ * Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
 
+  /** Keeps the file below the size that is read, with room for the routes. */
+  private static final int DIRECTORIES_CHARS_MAX = 3 << 20;
+
   final long poolId;
   final List<Route> routes;
 
-  WanMemory(long poolId, List<Route> routes) {
+  /** The exported names, by datacenter. */
+  final Map<String, Set<String>> directories;
+
+  WanMemory(long poolId, List<Route> routes, Map<String, Set<String>> directories) {
+    this.directories = directories;
     this.poolId = poolId;
     this.routes = routes;
   }
@@ -35,21 +47,48 @@ public final class WanMemory {
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);
     List<Route> routes = new ArrayList<>();
+    Map<String, Set<String>> directories = new TreeMap<>();
     for (String line : lines) {
       WanMessage message = parse(line);
       if (message instanceof Identity identity) {
         poolId = identity.poolId();
       } else if (message instanceof Route route) {
         routes.add(route);
+      } else if (message instanceof Update part) {
+        directories
+            .computeIfAbsent(part.topic().datacenter(), first -> new TreeSet<>())
+            .addAll(part.entries().keySet());
       }
     }
-    return new WanMemory(poolId, List.copyOf(routes));
+    return new WanMemory(poolId, List.copyOf(routes), directories);
+  }
+
+  boolean hasContentOf(WanMemory other) {
+    return poolId == other.poolId
+        && routes.equals(other.routes)
+        && directories.equals(other.directories);
   }
 
   List<String> lines() {
-    return Stream.<WanMessage>concat(Stream.of(new Identity(poolId)), routes.stream())
-        .map(message -> Base64.getEncoder().encodeToString(WanCodec.encode(message).toByteArray()))
-        .toList();
+    List<String> lines = new ArrayList<>(List.of(format(new Identity(poolId))));
+    routes.forEach(route -> lines.add(format(route)));
+    long chars = 0;
+    for (Map.Entry<String, Set<String>> directory : directories.entrySet()) {
+      String datacenter = directory.getKey();
+      TopicName topic = new TopicName(datacenter, TopicName.DIRECTORY, datacenter);
+      for (var part : TopicContent.split(TopicContent.directory(directory.getValue()))) {
+        String line = format(new Update(topic, 0, false, false, 0, part));
+        chars += line.length();
+        if (chars <= DIRECTORIES_CHARS_MAX) {
+          lines.add(line);
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static String format(WanMessage message) {
+    return Base64.getEncoder().encodeToString(WanCodec.encode(message).toByteArray());
   }
 
   private static @Nullable WanMessage parse(String line) {

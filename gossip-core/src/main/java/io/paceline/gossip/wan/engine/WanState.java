@@ -49,6 +49,9 @@ final class WanState {
   /** Whether the local member has learned which datacenters are linked. It stays true. */
   boolean knowsDatacenters;
 
+  /** The names that each linked datacenter was last known to export, also in an earlier run. */
+  Map<String, Set<String>> storedDirectories = Map.of();
+
   /** How often a limit has kept something from being imported or exported. */
   long limitsReached;
 

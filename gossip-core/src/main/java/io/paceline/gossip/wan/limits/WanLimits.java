@@ -24,10 +24,10 @@ public final class WanLimits {
   public static final long STALE_NANOS = 15 * 60 * SECOND;
 
   /**
-   * How long a datacenter whose names are not known makes every name unknown (ADR 72). It does not
-   * follow the stale time, which may be shorter than a start.
+   * How long a gateway waits for its join addresses, and a member for a directory to which it has
+   * no route. Then each goes by what it has stored (ADR 123). It covers two attempts to link.
    */
-  public static final long UNKNOWN_NANOS = 3600 * SECOND;
+  public static final long LINK_WAIT_NANOS = 2 * TIMEOUT_NANOS;
 
   /** Every duration in a message, and the stale time. */
   public static final long AGE_NANOS = 30 * 24 * 3600 * SECOND;

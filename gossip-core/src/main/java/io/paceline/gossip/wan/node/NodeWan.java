@@ -63,6 +63,13 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   private volatile Freshness freshness;
   private volatile @Nullable CatalogSource source;
   private volatile @Nullable Subscription sourceWatch;
+
+  /**
+   * Whether this member's pool was complete without a gateway. No datacenter was linked then, so
+   * the member has none to wait for while the new gateway starts.
+   */
+  private volatile boolean wasUnlinked;
+
   private volatile boolean started;
   private volatile boolean ready;
   private volatile boolean closed;
@@ -138,8 +145,11 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     if (driver == null
         && event instanceof EngineEvent.Membership change
         && LanPool.isCandidate(change.event().member())) {
-      freshness = WanEngine.PENDING;
-      listeners.forEach(Runnable::run);
+      wasUnlinked = started && isJoined();
+      if (!wasUnlinked) {
+        freshness = WanEngine.PENDING;
+        listeners.forEach(Runnable::run);
+      }
       driver = new WanDriver(node, Optional.empty(), this::publish);
       feedSoon();
     }
@@ -205,9 +215,10 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   }
 
   private void publish(WanEngine engine) {
-    if (engine.datacenters() != datacenters || engine.freshness() != freshness) {
+    Freshness latest = wasUnlinked ? Freshness.CURRENT : engine.freshness();
+    if (engine.datacenters() != datacenters || latest != freshness) {
       datacenters = engine.datacenters();
-      freshness = engine.freshness(); // after the list: readers take them in the other order
+      freshness = latest; // after the list: readers take them in the other order
       listeners.forEach(Runnable::run);
     }
     names.expire();

@@ -39,8 +39,8 @@ public final class WanMetrics {
   private static final MetricFamily UNKNOWN =
       gauge(
           "paceline.wan.datacenters.unknown",
-          "1 until this node has learned which datacenters are linked; then 0. After an"
-              + " hour, a join address that never responded counts only as a problem.");
+          "1 until this node has learned which datacenters are linked; then 0. It waits for"
+              + " that for at most 20 s.");
   private static final MetricFamily PROBLEMS =
       gauge(
           "paceline.wan.problems",

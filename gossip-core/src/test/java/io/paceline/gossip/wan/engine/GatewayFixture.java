@@ -41,7 +41,7 @@ final class GatewayFixture implements WanOutbox {
             0,
             config,
             new LanPool(local, List.of(local)),
-            new WanMemory(1, List.of()),
+            new WanMemory(1, List.of(), Map.of()),
             new SplittableRandom(1),
             this);
     engine.onCatalog(0, new SnapshotBuilder().snapshot());

@@ -57,6 +57,11 @@ final class WanNetwork {
     return () -> cuts.remove(cut);
   }
 
+  /** Cuts all links of a member, also those within its pool. Its gossip goes on. */
+  void cutLinksOf(WanMember member) {
+    cuts.add((a, b) -> a.equals(member) || b.equals(member));
+  }
+
   /** These members can accept streams from other datacenters, but not open any. */
   void blockDialling(Predicate<WanMember> members) {
     cannotDial = members;

@@ -188,7 +188,8 @@ final class LinkedPoolsTest {
     federation.start(plain(EAST));
     run(5);
 
-    assertThat(view(WEST).freshness().reason()).isEqualTo("datacenter west is unreachable");
+    assertThat(view(WEST).freshness().reason())
+        .isEqualTo("datacenter west is unreachable; if it is gone, set --wan-unlink");
     assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
     assertThat(view(WEST).mayHave("web")).isTrue();
     assertThat(view(WEST).mayHave("typo")).isFalse();
@@ -196,16 +197,16 @@ final class LinkedPoolsTest {
   }
 
   @Test
-  void a_datacenter_whose_names_are_lost_makes_all_names_unknown_for_an_hour_only() {
+  void a_pool_that_restarts_during_a_cut_doubts_only_the_names_that_it_has_stored() {
     link();
+    run(3);
     federation.members(WEST).forEach(member -> federation.crash(member, false));
     restart(EAST, true);
-    keepOneCandidate(EAST);
-    run(55 * 60);
-    assertThat(view(WEST).mayHave("typo")).isTrue();
-
-    run(5 * 60);
+    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
     assertThat(view(WEST).mayHave("typo")).isFalse();
+    assertThat(view(WEST).mayHave("web")).isTrue();
+
+    plain(EAST).stored = List.of();
     federation.crash(plain(EAST), true);
     federation.start(plain(EAST), List.of(members(EAST, true).get(0).name));
     run(5);
@@ -244,28 +245,40 @@ final class LinkedPoolsTest {
   }
 
   @Test
-  void the_datacenters_are_unknown_until_a_join_address_has_responded() {
-    pool(WEST, config -> config);
-    assertThat(plain(WEST).freshness().isCurrent()).isTrue();
-    federation.network.cut(EAST::has, WEST::has);
-    pool(EAST, joining(WEST));
-    run(2);
-    assertThat(plain(EAST).freshness().reason()).contains("no gateway has reached");
+  void a_member_that_never_had_a_query_knows_the_exported_names_when_its_gateways_are_lost() {
+    link();
+    federation.reconfigure(plain(EAST), config -> config.imports(List.of()));
+    run(5);
+    federation.network.cutLinksOf(plain(EAST));
+    run(6);
 
-    federation.network.heal();
-    run(10);
-    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isFalse();
+    assertThat(view(WEST).mayHave("web")).isTrue();
   }
 
   @Test
-  void a_join_address_that_never_responds_makes_all_names_unknown_for_an_hour_only() {
-    String silent = federation.addPool(WEST, 2).get(0).host;
-    pool(EAST, config -> config.join(List.of(silent)));
-    keepOneCandidate(EAST);
-    run(55 * 60);
+  void a_member_that_reaches_no_gateway_after_its_start_goes_by_what_it_has_stored() {
+    link();
+    run(3);
+    federation.network.cutLinksOf(plain(EAST));
+    federation.crash(plain(EAST), true);
+    federation.start(plain(EAST));
+    run(5);
     assertThat(plain(EAST).freshness().isUnknown()).isTrue();
 
-    run(5 * 60);
+    run(16);
+    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isFalse();
+    assertThat(view(WEST).mayHave("web")).isTrue();
+  }
+
+  @Test
+  void a_join_address_that_never_responds_is_awaited_for_ten_seconds_only() {
+    String silent = federation.addPool(WEST, 2).get(0).host;
+    pool(EAST, config -> config.join(List.of(silent)));
+    assertThat(plain(EAST).freshness().isUnknown()).isTrue();
+
+    run(5);
     assertThat(plain(EAST).freshness().isCurrent()).isTrue();
     assertThat(members(EAST, true).get(0).status().problems())
         .anyMatch(problem -> problem.contains("could not link"));
@@ -442,7 +455,7 @@ final class LinkedPoolsTest {
     WanMember survivor = members(WEST, false).get(0);
     federation.members(WEST).stream()
         .filter(member -> !member.equals(survivor))
-        .forEach(member -> federation.crash(member, true));
+        .forEach(member -> federation.crash(member, false));
     federation.node(survivor).command(new Command.Register(web("own").node(survivor.name).build()));
     run(45);
     assertThat(federation.node(survivor).catalog().freshness().isStale()).isTrue();
@@ -830,14 +843,6 @@ final class LinkedPoolsTest {
     federation.members(FAR).forEach(member -> federation.node(member).command(new Command.Leave()));
     run(5);
     return repair;
-  }
-
-  /** Two members take less time to simulate for an hour. */
-  private void keepOneCandidate(Site site) {
-    for (WanMember member : federation.members(site).subList(1, 5)) {
-      federation.node(member).command(new Command.Leave());
-    }
-    run(10);
   }
 
   private void restart(Site site, boolean withData) {
