@@ -359,6 +359,19 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/paceline/bootstrap:
+    put:
+      operationId: bootstrap
+      tags: [Agent]
+      summary: Declare that the members that this agent reaches are the whole cluster
+      description: The agent stops waiting for seeds and peers that do not respond, and denies their services.
+      security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
+      responses:
+        '200':
+          description: The agent no longer waits. The body is empty.
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/paceline/datacenters:
     get:
       operationId: listDatacenters

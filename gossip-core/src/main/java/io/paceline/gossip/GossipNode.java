@@ -25,6 +25,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
+import io.paceline.gossip.engine.PreviousRun;
 import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
@@ -93,15 +94,12 @@ public final class GossipNode implements AutoCloseable {
   private final AnnouncedTags announcedTags;
   private final SharedThreads.Lease sharedThreads;
 
-  private final List<Command.LastPeer> lastPeers;
-
-  /** Before it is set, a leave would notify no peer and only erase the stored peer list. */
+  /** Before it is set, a leave would notify no peer. */
   private volatile boolean gossiping;
 
   private GossipNode(GossipConfig config, NodeStore store) throws IOException {
     this.config = config;
     this.store = store;
-    this.lastPeers = store.lastPeers(); // before the first state replaces them
     this.events = new NodeEvents(store, this::onNameLost);
     List<String> lastDatacenters = store.lastDatacenters();
     Optional<StoredKeys> keys = store.keys(config.keys());
@@ -158,11 +156,20 @@ public final class GossipNode implements AutoCloseable {
             .lastEpoch(store.lastEpoch())
             .startTime(Instant.now())
             .build();
+    PreviousRun previous = previousRun();
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
-    driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), lastPeers.size()))).join();
+    driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
     catalog.restore(store.lastRegistrations()).join(); // before any other request
+  }
+
+  /** A node that has left, and is started without seeds, is meant to be a cluster of its own. */
+  private PreviousRun previousRun() throws IOException {
+    PreviousRun stored = store.previousRun();
+    return stored.kind() == PreviousRun.Kind.LEFT && !config.hasSeeds()
+        ? PreviousRun.UNKNOWN
+        : stored;
   }
 
   /**
@@ -203,6 +210,7 @@ public final class GossipNode implements AutoCloseable {
   /** Starts to respond to peers and joins in the background. Call it once, after {@link #bind}. */
   public void startGossip() {
     gossiping = true;
+    store.onGossipStarted();
     driver.receive();
     wan.start();
     if (config.hasSeeds()) {
@@ -210,7 +218,7 @@ public final class GossipNode implements AutoCloseable {
           new Command.Join(config.withPort(config.seeds()), config.providers().kinds()),
           new CompletableFuture<>());
     }
-    driver.command(new Command.Rejoin(lastPeers), () -> null);
+    driver.command(new Command.Rejoin(), () -> null);
   }
 
   /** The local member's name. */
@@ -441,6 +449,18 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
+   * Declares that the members that this node reaches are the whole cluster. The node stops waiting
+   * for seeds, former peers and lost peers that do not respond, so its catalog becomes current and
+   * denies their services. It still dials them, and merges with them if they return.
+   *
+   * <p>Call it only if those members are gone. A node cannot tell that from a cut in the network,
+   * unless their hosts refuse connections. It has no effect on a node that waits for none of them.
+   */
+  public CompletableFuture<Void> bootstrap() {
+    return driver.command(new Command.Bootstrap(), () -> null);
+  }
+
+  /**
    * The estimated round trip between two members, from their network coordinates (Vivaldi). It is
    * absent until both have acked a ping from this node; the node's own coordinate is always known.
    * Members that do not run Serf have no coordinates.
@@ -541,8 +561,9 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Drains and leaves as {@link #leave} does, then calls {@link #abort}. It blocks for a few
    * seconds if there are peers: until a new interrupt, and at most {@link
-   * GossipConfig#leaveTimeout} for each of the two steps. After a leave, a restarted node needs
-   * seeds to rejoin. Idempotent; listeners may call it.
+   * GossipConfig#leaveTimeout} for each of the two steps. After a leave, a restarted node rejoins
+   * only if it has seeds; if they lead to no peer, it tries its stored peers. Idempotent; listeners
+   * may call it.
    */
   @Override
   public void close() {

@@ -21,9 +21,15 @@ public final class CatalogFreshness {
   /** Why the catalog is not current. */
   private enum Problem {
     JOINING(Cause.LOADING, "joining the cluster"),
-    NOT_JOINED(Cause.UNAVAILABLE, "no seed or former peer has answered yet"),
+    NOT_JOINED(
+        Cause.UNAVAILABLE,
+        "no seed or former peer has answered yet; if none runs, use `paceline bootstrap`"),
     CATCHING_UP(Cause.LOADING, "loading the catalog from peers"),
-    ISOLATED(Cause.UNAVAILABLE, "this member has lost contact with most of its peers"),
+    PEERS_IN_DOUBT(Cause.UNAVAILABLE, "the peers of this member have no current catalog either"),
+    ISOLATED(
+        Cause.UNAVAILABLE,
+        "this member has lost contact with most of its peers; if they are gone, use `paceline"
+            + " bootstrap`"),
     STOPPED(Cause.STOPPED, "this member has left or stopped");
 
     final Cause cause;
@@ -40,6 +46,7 @@ public final class CatalogFreshness {
   private final CatalogProtocol catalog;
   private final ClusterSearch search;
   private final IsolationDetector isolation;
+  private final LostPeerChecks lostPeers;
 
   private boolean wasComplete = true;
   private boolean stopped;
@@ -50,13 +57,14 @@ public final class CatalogFreshness {
       SwimProtocol swim,
       SerfProtocol serf,
       CatalogProtocol catalog,
-      SeedJoiner seeds,
+      ClusterSearch search,
       IsolationDetector isolation) {
     this.swim = swim;
     this.serf = serf;
     this.catalog = catalog;
-    this.search = new ClusterSearch(seeds);
+    this.search = search;
     this.isolation = isolation;
+    this.lostPeers = new LostPeerChecks(serf, swim, isolation);
   }
 
   void start(long nowNanos) {
@@ -64,17 +72,23 @@ public final class CatalogFreshness {
   }
 
   /** See {@link Command.ExpectCluster}. */
-  void expectCluster(long nowNanos, boolean hasSeeds, int rememberedPeers) {
+  void expectCluster(long nowNanos, boolean hasSeeds, PreviousRun previous) {
     wasComplete = false;
-    search.begin(nowNanos, hasSeeds, rememberedPeers);
+    search.begin(nowNanos, hasSeeds, previous);
     catalog.catchUp(nowNanos);
   }
 
   /** A cluster of one that is told to join another starts again without a complete catalog. */
   void onJoin(long nowNanos) {
     if (wasComplete && staleSinceNanos == null && !catalog.hasCapablePeer()) {
-      expectCluster(nowNanos, false, 0);
+      expectCluster(nowNanos, false, PreviousRun.UNKNOWN);
     }
+  }
+
+  /** See {@link Command.Bootstrap}. */
+  void bootstrap() {
+    search.end();
+    isolation.lostPeers().forEach(isolation::onGone);
   }
 
   /** Changes no longer arrive. */
@@ -86,6 +100,7 @@ public final class CatalogFreshness {
     int peersUp = Math.max(0, serf.membersUp() - 1);
     boolean wasIsolated = isolation.isolatedSinceNanos() != null;
     isolation.judge(nowNanos, peersUp);
+    lostPeers.afterInput(nowNanos);
     boolean wasSearching = search.isSearching();
     search.judge(nowNanos, peersUp, swim.isVerifying());
     if (wasSearching && !search.isSearching() && search.isLong(nowNanos)) {
@@ -101,12 +116,14 @@ public final class CatalogFreshness {
       wasComplete = true;
       search.end(); // a peer with a complete catalog has found the cluster
     }
-    publish(problem(isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
+    Problem problem = problem(nowNanos, isolated);
+    wasComplete |= problem == Problem.PEERS_IN_DOUBT; // it knows as much as they do
+    publish(problem, isolatedSince == null ? lastInputNanos : isolatedSince);
     lastInputNanos = nowNanos;
   }
 
   /** Returns null if the catalog is current. */
-  private @Nullable Problem problem(boolean isolated) {
+  private @Nullable Problem problem(long nowNanos, boolean isolated) {
     if (stopped) {
       return Problem.STOPPED;
     }
@@ -116,7 +133,12 @@ public final class CatalogFreshness {
     if (search.isSearching()) {
       return search.isPromising() ? Problem.JOINING : Problem.NOT_JOINED;
     }
-    return catalog.isCatchingUp() ? Problem.CATCHING_UP : null;
+    if (!catalog.isCatchingUp()) {
+      return null;
+    }
+    return catalog.isWaitingForPeersInDoubt(nowNanos)
+        ? Problem.PEERS_IN_DOUBT
+        : Problem.CATCHING_UP;
   }
 
   private void publish(@Nullable Problem problem, long lastCurrentNanos) {

@@ -3,34 +3,44 @@ package io.paceline.gossip.engine;
 import java.time.Duration;
 
 /**
- * Decides whether a node that starts is still looking for its cluster. Having a peer does not
- * settle that: the peer may have joined through this node, and be just as cut off (ADR 69).
+ * Decides whether a node that starts is still looking for its cluster (ADR 69 and 123).
+ *
+ * <p>The search ends at once when a seed leads to a peer, or half of the former peers are back.
+ * Having some peer is not enough: it may have joined through this node, and be just as cut off. So
+ * in any other case the node waits for {@link #PATIENCE}, in which members that start together find
+ * each other. While a node is alone although its seeds name other hosts, that time runs only if it
+ * has evidence that its cluster has no other member. Silence is no evidence, because a cut looks
+ * the same. An operator ends that wait with {@link Command.Bootstrap}.
  */
 final class ClusterSearch {
-  /** How long a node waits for remembered peers, and for its seeds once it has other peers. */
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** Covers four attempts of a peer that dials this node as its seed. */
+  static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration LONG = Duration.ofSeconds(2);
 
   private final SeedJoiner seeds;
+  private final Rejoiner formerPeers;
 
   private boolean searching;
   private boolean needsSeed;
-  private int rememberedPeers;
+  private PreviousRun previous = PreviousRun.UNKNOWN;
+  private long peersExpected;
   private long sinceNanos;
 
-  ClusterSearch(SeedJoiner seeds) {
+  ClusterSearch(SeedJoiner seeds, Rejoiner formerPeers) {
     this.seeds = seeds;
+    this.formerPeers = formerPeers;
   }
 
   /**
-   * Starts a search. If there is neither a seed that it needs nor a remembered peer, it ends when
-   * the seeds have been tried once.
+   * Starts a search. If there is neither a seed that it needs nor a former peer, it ends when the
+   * seeds have been tried once.
    */
-  void begin(long nowNanos, boolean needsSeed, int rememberedPeers) {
+  void begin(long nowNanos, boolean needsSeed, PreviousRun previous) {
     this.searching = true;
     this.needsSeed = needsSeed;
-    this.rememberedPeers = rememberedPeers;
+    this.previous = previous;
+    this.peersExpected = previous.peers().stream().filter(PreviousRun.Peer::mayRun).count();
     this.sinceNanos = nowNanos;
   }
 
@@ -64,13 +74,26 @@ final class ClusterSearch {
       return;
     }
     boolean awaitsSeed = needsSeed && (verifying || !seeds.listOnlyLocal());
-    if (awaitsSeed && peersUp == 0) {
-      sinceNanos = nowNanos; // alone, it waits for its seeds indefinitely
+    if (awaitsSeed && peersUp == 0 && !isRightlyAlone()) {
+      sinceNanos = nowNanos;
     }
     boolean found =
-        (peersUp > 0 && seeds.leadToPeer(nowNanos))
-            || (rememberedPeers > 0 && 2 * peersUp >= rememberedPeers);
-    boolean awaitsMore = awaitsSeed || rememberedPeers > 0 || seeds.isTrying();
+        peersUp > 0
+            && (seeds.leadToPeer(nowNanos) || (peersExpected > 0 && 2L * peersUp >= peersExpected));
+    boolean awaitsMore = awaitsSeed || !previous.peers().isEmpty() || seeds.isTrying();
     searching = (!found || verifying) && awaitsMore && nowNanos - sinceNanos < PATIENCE.toNanos();
+  }
+
+  /**
+   * A node that remembers its cluster knows where its members would be. Any other node knows that
+   * members would dial it, but only if it is a seed itself.
+   */
+  private boolean isRightlyAlone() {
+    if (!seeds.hasSeeds() || seeds.isAnyRejecting()) {
+      return false;
+    }
+    return previous.hadCluster()
+        ? formerPeers.areAllGone()
+        : seeds.includeLocal() && seeds.areOthersVacant(previous.kind() == PreviousRun.Kind.NONE);
   }
 }

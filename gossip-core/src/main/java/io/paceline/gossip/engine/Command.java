@@ -18,10 +18,11 @@ public sealed interface Command {
   /**
    * Directly after the start: the node is not a cluster of one, so its catalog is unknown until
    * that of its cluster has arrived. {@link Join} and {@link Rejoin} follow.
-   *
-   * @param rememberedPeers how many peers it had in its previous run
    */
-  record ExpectCluster(boolean hasSeeds, int rememberedPeers) implements Command {}
+  record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
+
+  /** Stop waiting for seeds and lost peers: the members that respond are the whole cluster. */
+  record Bootstrap() implements Command {}
 
   /** The engine is about to be stopped, so its last catalog must not claim to be current. */
   record Stop() implements Command {}
@@ -51,18 +52,11 @@ public sealed interface Command {
   }
 
   /**
-   * Ping the peers of the previous run by name, the most promising first, and join through those
-   * that ack. Retries are frequent while no peer is alive, and occasional afterwards. They stop
-   * after a day, because unlike seeds these peers may never return.
+   * Ping the former peers of {@link ExpectCluster} by name, and join through those that ack.
+   * Retries are frequent while no peer is alive, and occasional afterwards. They stop after a day,
+   * because unlike seeds these peers may never return.
    */
-  record Rejoin(List<LastPeer> peers) implements Command {
-    public Rejoin {
-      peers = List.copyOf(peers);
-    }
-  }
-
-  /** A peer of the previous run, and its last address. */
-  record LastPeer(String name, PeerAddress address) {}
+  record Rejoin() implements Command {}
 
   /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}

@@ -3,9 +3,12 @@ package io.paceline.gossip.engine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * is isolated if it has heard from fewer peers in that time than it has lost, or than half of its
  * peers. Suspect peers count as lost, so the verdict comes with the first death. In a large cluster
  * a member hears from few peers within seconds, so there {@link #WITNESSES} stand in for half.
+ *
+ * <p>A peer whose host refuses connections has crashed, so it counts neither as lost nor as a peer.
+ * {@link LostPeerChecks} finds that out.
  */
 final class IsolationDetector {
   /** After this time, members that still reach each other accept that the lost ones are dead. */
@@ -30,7 +36,10 @@ final class IsolationDetector {
   private final Map<String, Long> suspects = new LinkedHashMap<>();
 
   /** When each peer was declared dead, for as long as that can matter. */
-  private final Map<String, Long> dead = new HashMap<>();
+  private final Map<String, Long> dead = new LinkedHashMap<>();
+
+  /** The suspects that are known to be gone. */
+  private final Set<String> gone = new HashSet<>(); // looked up and counted only
 
   /** When each peer was last heard from; only kept while a peer is lost. */
   private final Map<String, Long> heard = new HashMap<>();
@@ -66,6 +75,10 @@ final class IsolationDetector {
   }
 
   void onDead(long nowNanos, String peer) {
+    if (gone.contains(peer)) {
+      forget(peer);
+      return;
+    }
     Long suspectedNanos = suspects.get(peer);
     if (suspectedNanos != null) { // otherwise a peer has reported it, so there is contact
       unjudged.add(new Death(peer, suspectedNanos));
@@ -78,7 +91,28 @@ final class IsolationDetector {
   void forget(String peer) {
     suspects.remove(peer);
     dead.remove(peer);
+    gone.remove(peer);
     heard.remove(peer);
+  }
+
+  /** The suspect and dead peers that may still run behind a cut. */
+  List<String> lostPeers() {
+    return Stream.concat(dead.keySet().stream(), suspects.keySet().stream())
+        .filter(this::isLost)
+        .toList();
+  }
+
+  boolean isLost(String peer) {
+    return dead.containsKey(peer) || (suspects.containsKey(peer) && !gone.contains(peer));
+  }
+
+  /** A lost peer is not behind a cut: its host has said so, or an operator. */
+  void onGone(String peer) {
+    if (suspects.containsKey(peer)) {
+      gone.add(peer);
+    } else {
+      dead.remove(peer);
+    }
   }
 
   /**
@@ -119,12 +153,12 @@ final class IsolationDetector {
 
   /** In a cluster of two, a cut looks like a crash, and a crash must remove the instances. */
   private boolean isOutnumbered(long peersHeard, int peersUp) {
-    int peers = dead.size() + peersUp;
+    int peers = dead.size() + peersUp - gone.size();
     int needed = Math.max(lost(), Math.min(WITNESSES, (peers + 1) / 2));
     return peers > 1 && lost() > 0 && peersHeard < needed;
   }
 
   private int lost() {
-    return suspects.size() + dead.size();
+    return suspects.size() - gone.size() + dead.size();
   }
 }

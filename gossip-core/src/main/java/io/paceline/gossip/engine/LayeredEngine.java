@@ -135,8 +135,9 @@ public final class LayeredEngine implements GossipEngine {
         new CatalogProtocol(
             config.name(), config.catalog(), swim.timers(), random, new CatalogOutput());
     seeds = new SeedJoiner(serf, swim, random, out);
-    rejoiner = new Rejoiner(serf, swim, random);
-    freshness = new CatalogFreshness(swim, serf, catalog, seeds, isolation);
+    rejoiner = new Rejoiner(serf, swim, seeds, random);
+    freshness =
+        new CatalogFreshness(swim, serf, catalog, new ClusterSearch(seeds, rejoiner), isolation);
   }
 
   // ---- inputs ----
@@ -277,11 +278,14 @@ public final class LayeredEngine implements GossipEngine {
       freshness.onJoin(nowNanos);
       seeds.join(nowNanos, join.seeds());
     } else if (command instanceof Command.ExpectCluster expect) {
-      freshness.expectCluster(nowNanos, expect.hasSeeds(), expect.rememberedPeers());
+      rejoiner.remember(expect.previous());
+      freshness.expectCluster(nowNanos, expect.hasSeeds(), expect.previous());
+    } else if (command instanceof Command.Bootstrap) {
+      freshness.bootstrap();
     } else if (command instanceof Command.Stop) {
       freshness.onStopped();
-    } else if (command instanceof Command.Rejoin rejoin) {
-      rejoiner.rejoin(nowNanos, rejoin.peers());
+    } else if (command instanceof Command.Rejoin) {
+      rejoiner.rejoin(nowNanos);
     } else if (command instanceof Command.Leave) {
       serf.leave(nowNanos);
     } else if (command instanceof Command.Probe probe) {

@@ -1,12 +1,15 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.engine.Command.LastPeer;
+import io.paceline.gossip.engine.PreviousRun.Peer;
 import io.paceline.gossip.serf.SerfProtocol;
+import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,6 +21,9 @@ import java.util.random.RandomGenerator;
  * first node to return reaches no peer, but later ones ping it. With alive peers it pings one every
  * {@link #INTERVAL_WITH_PEERS}, because two halves of a cluster may have restarted separately. All
  * delays are jittered between 50 and 100 %.
+ *
+ * <p>A node that has left may have been moved to another cluster, and must not merge the two. It
+ * pings its former peers only while its seeds have led to no peer.
  */
 final class Rejoiner {
   static final Duration INTERVAL_ALONE = Duration.ofSeconds(8);
@@ -27,23 +33,53 @@ final class Rejoiner {
   static final int FIRST_PINGS = 16;
   static final int LATER_PINGS = 4;
 
+  private static final Duration SEEDS_POLL = Duration.ofMillis(500);
+
   private final SerfProtocol serf;
   private final SwimProtocol swim;
+  private final SeedJoiner seeds;
   private final RandomGenerator random;
-  private final List<LastPeer> missing = new ArrayList<>();
+  private final List<Peer> missing = new ArrayList<>();
+
+  /**
+   * The peers that may run, without those whose hosts have refused the last ping. The one that was
+   * not pinged for longest comes first.
+   */
+  private final Set<Peer> unaccounted = new LinkedHashSet<>();
+
+  private boolean hasLeft;
   private long sinceNanos;
 
-  Rejoiner(SerfProtocol serf, SwimProtocol swim, RandomGenerator random) {
+  Rejoiner(SerfProtocol serf, SwimProtocol swim, SeedJoiner seeds, RandomGenerator random) {
     this.serf = serf;
     this.swim = swim;
+    this.seeds = seeds;
     this.random = random;
   }
 
+  void remember(PreviousRun previous) {
+    hasLeft = previous.kind() == PreviousRun.Kind.LEFT;
+    missing.addAll(previous.peers());
+    missing.stream().filter(this::mayRun).forEach(unaccounted::add);
+  }
+
+  private boolean mayRun(Peer peer) {
+    return peer.mayRun() && !peer.address().equals(swim.local().address());
+  }
+
+  /** Whether no former peer can still run at its address. */
+  boolean areAllGone() {
+    return unaccounted.isEmpty();
+  }
+
   /** Begins; the first pings go to the most promising peers, which come first. */
-  void rejoin(long nowNanos, List<LastPeer> peers) {
-    sinceNanos = nowNanos;
-    missing.addAll(peers);
-    ping(nowNanos, FIRST_PINGS);
+  void rejoin(long nowNanos) {
+    if (hasLeft && seeds.isTrying()) {
+      swim.timers().at(nowNanos + SEEDS_POLL.toNanos(), this::rejoin);
+    } else {
+      sinceNanos = nowNanos;
+      ping(nowNanos, FIRST_PINGS);
+    }
   }
 
   private void onTick(long nowNanos) {
@@ -57,7 +93,8 @@ final class Rejoiner {
   private void ping(long nowNanos, int count) {
     missing.removeIf(peer -> swim.member(peer.name()) != null);
     boolean tooOld = nowNanos - sinceNanos >= GIVE_UP_AFTER.toNanos();
-    if (missing.isEmpty() || swim.isLeaving() || tooOld) {
+    boolean hasMoved = hasLeft && seeds.leadToPeer(nowNanos);
+    if (missing.isEmpty() || swim.isLeaving() || tooOld || hasMoved) {
       return;
     }
     missing.stream().limit(count).forEach(peer -> ping(nowNanos, peer));
@@ -65,7 +102,10 @@ final class Rejoiner {
     swim.timers().at(nowNanos + half + random.nextLong(half), this::onTick);
   }
 
-  private void ping(long nowNanos, LastPeer peer) {
+  private void ping(long nowNanos, Peer peer) {
+    if (unaccounted.remove(peer)) {
+      unaccounted.add(peer);
+    }
     swim.pingFormer(
         nowNanos,
         peer.name(),
@@ -73,8 +113,20 @@ final class Rejoiner {
         (now, acked) -> {
           if (acked) {
             serf.join(now, peer.address());
+          } else if (swim.streamFailure(peer.address(), nowNanos) == CloseReason.REFUSED) {
+            onRefused(now, peer);
+          } else if (mayRun(peer)) {
+            unaccounted.add(peer);
           }
         });
+  }
+
+  /** Each refusal adds a ping, so that the end of a large cluster is confirmed in seconds. */
+  private void onRefused(long nowNanos, Peer peer) {
+    unaccounted.remove(peer);
+    if (isAlone() && !unaccounted.isEmpty()) {
+      ping(nowNanos, unaccounted.iterator().next());
+    }
   }
 
   private boolean isAlone() {

@@ -5,6 +5,7 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.serf.SerfProtocol.FormerMember;
+import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
@@ -58,6 +59,20 @@ final class SeedDialer {
 
   private static final int DIALS_AT_ONCE_MAX = 8;
 
+  /** What the last dial that has a result has found at an address. */
+  enum Finding {
+    /** There was no response, or no dial yet. */
+    SILENCE,
+    /** The host has refused the connection, so no member runs there. */
+    VACANCY,
+    /** The process knows no other member than this node: it is this node, behind a NAT or proxy. */
+    LOCAL,
+    /** A process runs there, but could not be joined, for example because it has another key. */
+    REJECTION,
+    /** The process was joined. */
+    PEER
+  }
+
   /** One address. */
   private static final class Target {
     final PeerAddress address;
@@ -73,6 +88,7 @@ final class SeedDialer {
     boolean dialed;
     long dialedNanos;
     int failures;
+    Finding finding = Finding.SILENCE;
 
     /** Whether the address responded although no member advertises it. */
     boolean reached;
@@ -124,6 +140,11 @@ final class SeedDialer {
   boolean hasFailed(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.failures > 0;
+  }
+
+  Finding finding(PeerAddress address) {
+    Target target = targets.get(address);
+    return target == null ? Finding.SILENCE : target.finding;
   }
 
   /** Forgets addresses that no seed has any more. */
@@ -187,12 +208,18 @@ final class SeedDialer {
               } else if (isIpAddress) {
                 swim.inspect(target.address, (nodes, then) -> onInspected(then, target, nodes));
               } else {
-                finish(target, former.name() + " does not answer there");
+                finish(target, findingOfPing(target), former.name() + " does not answer there");
               }
             });
     if (!pinged) { // another ping of that name is under way: the next dial will tell
       target.underWay--;
     }
+  }
+
+  private Finding findingOfPing(Target target) {
+    return swim.streamFailure(target.address, target.dialedNanos) == CloseReason.REFUSED
+        ? Finding.VACANCY
+        : Finding.SILENCE;
   }
 
   private static boolean isListedSince(long nowNanos, FormerMember former) {
@@ -220,7 +247,7 @@ final class SeedDialer {
       join(nowNanos, target);
       return;
     }
-    finish(
+    fail(
         target,
         nodes.isEmpty()
             ? "no answer"
@@ -238,11 +265,29 @@ final class SeedDialer {
       target.joining--;
       boolean stillAlone = error.isEmpty() && serf.membersUp() <= 1;
       target.reached = error.isEmpty() && !stillAlone && swim.memberAt(address) == null;
-      finish(target, stillAlone ? "no other member was found there" : error);
+      if (stillAlone) {
+        finish(target, Finding.LOCAL, "no other member was found there");
+      } else if (error.isEmpty()) {
+        finish(target, Finding.PEER, "");
+      } else {
+        fail(target, error);
+      }
     }
   }
 
-  private void finish(Target target, String error) {
+  private void fail(Target target, String error) {
+    CloseReason reason = swim.streamFailure(target.address, target.dialedNanos);
+    if (reason == CloseReason.REFUSED) {
+      finish(target, Finding.VACANCY, error);
+    } else if (reason == CloseReason.CONNECT_FAILED || reason == CloseReason.TIMED_OUT) {
+      finish(target, Finding.SILENCE, error);
+    } else {
+      finish(target, Finding.REJECTION, error);
+    }
+  }
+
+  private void finish(Target target, Finding finding, String error) {
+    target.finding = finding;
     target.underWay--;
     target.awaited = false;
     target.failures = error.isEmpty() ? 0 : target.failures + 1;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.engine.SeedDialer.Finding;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Joins the cluster through seeds, and resolves them for as long as the node runs. Each address of
@@ -112,6 +114,41 @@ final class SeedJoiner {
   /** Whether there are seeds, and each shows that this node is the only one of its cluster. */
   boolean listOnlyLocal() {
     return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
+  }
+
+  /** Whether this node is a seed itself, under any address. */
+  boolean includeLocal() {
+    return seeds.values().stream().anyMatch(this::listsLocal);
+  }
+
+  /** Whether a process runs at a seed's address, and cannot be joined. */
+  boolean isAnyRejecting() {
+    return seeds.values().stream().flatMap(this::findings).anyMatch(Finding.REJECTION::equals);
+  }
+
+  /**
+   * Whether no member runs at any other address of the seeds.
+   *
+   * @param firstStart whether this node has never had a peer. A silent seed then counts as a host
+   *     that is not set up yet, unless it is in one list with this node: such a list, like the
+   *     endpoints of a Kubernetes service, names the members that exist
+   */
+  boolean areOthersVacant(boolean firstStart) {
+    return seeds.values().stream()
+        .filter(seed -> !firstStart || listsLocal(seed))
+        .allMatch(
+            seed -> !seed.addresses.isEmpty() && findings(seed).noneMatch(Finding.SILENCE::equals));
+  }
+
+  private boolean listsLocal(Seed seed) {
+    return seed.addresses.contains(swim.local().address())
+        || findings(seed).anyMatch(Finding.LOCAL::equals);
+  }
+
+  private Stream<Finding> findings(Seed seed) {
+    return withoutLocal(seed.addresses).stream()
+        .filter(address -> !isForeign(seed, address))
+        .map(dialer::finding);
   }
 
   private boolean listsOnlyLocal(Seed seed) {

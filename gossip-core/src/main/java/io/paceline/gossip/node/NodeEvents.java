@@ -96,8 +96,11 @@ public final class NodeEvents implements EngineOwner {
       catalog.publish(newState.catalog());
       freshnessLog.onPublished(newState.catalog().freshness());
     }
-    if (last == null || last.members() != newState.members()) {
-      store.keepPeers(newState.members());
+    boolean current = newState.catalog().freshness().isCurrent();
+    if (last == null
+        || last.members() != newState.members()
+        || last.catalog().freshness().isCurrent() != current) {
+      store.keepPeers(newState.members(), current);
     }
     EngineOwner fed = wan;
     if (fed != null) {

@@ -320,6 +320,11 @@ public final class CatalogProtocol {
     return catchUp.isRunning();
   }
 
+  /** Whether the catch-up lasts only because no peer vouches for its own catalog. */
+  public boolean isWaitingForPeersInDoubt(long nowNanos) {
+    return catchUp.isWaitingForPeersInDoubt(nowNanos);
+  }
+
   /** Whether a peer with a catalog is alive or suspect. */
   public boolean hasCapablePeer() {
     return peers.capableCount() > 0;

@@ -35,6 +35,9 @@ final class CatchUp {
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
+  /** A peer that has just started, or is about to find its cluster, vouches within this time. */
+  private static final long DOUBT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   /** A peer's response, with the logs in which it is still ahead. */
   private record Target(String peer, Completeness completeness, List<LogState> missing) {}
 
@@ -52,6 +55,10 @@ final class CatchUp {
   private boolean membersSpreading;
   private @Nullable Target target;
   private @Nullable Long firstResponseNanos;
+
+  /** When this node first had all logs of a peer that does not vouch for its catalog. */
+  private @Nullable Long levelSinceNanos;
+
   private @Nullable Timer retry;
 
   CatchUp(String localName, DeadlineQueue timers, PeerTable peers, AntiEntropy antiEntropy) {
@@ -63,6 +70,12 @@ final class CatchUp {
 
   boolean isRunning() {
     return running;
+  }
+
+  boolean isWaitingForPeersInDoubt(long nowNanos) {
+    return target == null
+        && levelSinceNanos != null
+        && nowNanos - levelSinceNanos >= DOUBT_WAIT_NANOS;
   }
 
   /** What this node tells a peer that catches up. */
@@ -113,7 +126,13 @@ final class CatchUp {
    * @param requested whether logs were requested because of it
    */
   void onSummary(long nowNanos, Summary summary, boolean requested) {
-    if (!running || summary.completeness() == Completeness.UNSTATED) {
+    if (!running) {
+      return;
+    }
+    if (summary.completeness() == Completeness.UNSTATED) {
+      if (!requested && levelSinceNanos == null) {
+        levelSinceNanos = nowNanos;
+      }
       return;
     }
     if (firstResponseNanos == null) {
@@ -181,6 +200,7 @@ final class CatchUp {
     matched.clear();
     target = null;
     firstResponseNanos = null;
+    levelSinceNanos = null;
     cancelRetry();
   }
 }

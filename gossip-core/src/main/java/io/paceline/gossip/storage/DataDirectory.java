@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
- * datacenters    the pool's identity, and the linked datacenters with their gateways
+ * datacenters    the pool's identity, and the linked datacenters with gateways and exported names
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
  * key-time       Lamport time of the last change of the keys, so that a replay is rejected
@@ -193,12 +193,12 @@ final class DataDirectory implements AutoCloseable {
     registrations.write(content);
   }
 
-  List<RememberedPeer> peers() throws IOException {
-    return readLines(peers, PEERS_BYTES_MAX, RememberedPeer::parse);
+  StoredPeers peers() throws IOException {
+    return StoredPeers.parse(readLines(peers, PEERS_BYTES_MAX, StoredPeers::requireValid));
   }
 
-  void writePeers(List<RememberedPeer> remembered) throws IOException {
-    peers.write(CheckedLines.format(remembered.stream().map(RememberedPeer::format).toList()));
+  void writePeers(StoredPeers stored) throws IOException {
+    peers.write(CheckedLines.format(stored.format()));
   }
 
   List<String> datacenters() throws IOException {

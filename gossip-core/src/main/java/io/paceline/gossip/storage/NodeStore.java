@@ -5,7 +5,7 @@ import io.paceline.catalog.local.StoredService;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.PreviousRun;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,6 +29,8 @@ public final class NodeStore implements AutoCloseable {
   private static final long PEERS_DELAY_MILLIS_PER_MEMBER = 5;
   private static final long IDLE_SECONDS = 5;
 
+  private record ClusterView(List<Member> members, boolean current) {}
+
   private final String nodeName;
   private final @Nullable DataDirectory directory;
   private final OwnedThreads writerThread;
@@ -39,7 +41,8 @@ public final class NodeStore implements AutoCloseable {
 
   private volatile long epoch;
   private volatile List<String> datacenters = List.of();
-  private volatile List<Member> members = List.of();
+  private volatile ClusterView cluster = new ClusterView(List.of(), false);
+  private volatile boolean gossiping;
   private volatile int membersWritten;
   private volatile boolean left;
   private final RememberedPeers peers = new RememberedPeers(); // guarded by itself
@@ -85,17 +88,13 @@ public final class NodeStore implements AutoCloseable {
     return directory == null ? List.of() : directory.datacenters();
   }
 
-  /** The peers of the previous run, including failed ones, most recently seen first. */
-  public List<Command.LastPeer> lastPeers() throws IOException {
+  /** Reads the peers of the previous run. Call it once, before {@link #onGossipStarted}. */
+  public PreviousRun previousRun() throws IOException {
     if (directory == null) {
-      return List.of();
+      return PreviousRun.UNKNOWN;
     }
     synchronized (peers) {
-      Instant now = Instant.now();
-      peers.load(directory.peers(), now);
-      return peers.remember(List.of(), nodeName, now).stream()
-          .map(peer -> new Command.LastPeer(peer.name(), peer.address()))
-          .toList();
+      return peers.load(directory.peers(), Instant.now());
     }
   }
 
@@ -174,17 +173,28 @@ public final class NodeStore implements AutoCloseable {
     }
   }
 
-  public void keepPeers(List<Member> latest) {
-    members = latest;
-    if (directory != null) {
-      peersWriter.touch();
-    }
+  /** Writes the members in the background; {@code current} is the state of the catalog. */
+  public void keepPeers(List<Member> members, boolean current) {
+    cluster = new ClusterView(members, current);
+    touchPeers();
   }
 
-  /** After a graceful leave, the node must not rejoin automatically. */
+  /** The stored peers stay as they are until then, because the node has not looked for them. */
+  public void onGossipStarted() {
+    gossiping = true;
+    touchPeers();
+  }
+
+  /** After a graceful leave, the node rejoins its peers only if it is started with seeds. */
   public void onLeft() {
     left = true;
-    peersWriter.touch();
+    touchPeers();
+  }
+
+  private void touchPeers() {
+    if (directory != null && gossiping) {
+      peersWriter.touch();
+    }
   }
 
   /** A write visits every member, so a larger cluster is written less often. */
@@ -195,9 +205,11 @@ public final class NodeStore implements AutoCloseable {
   private void writePeers() throws IOException {
     if (directory != null) {
       synchronized (peers) {
-        membersWritten = members.size();
-        List<RememberedPeer> remembered = peers.remember(members, nodeName, Instant.now());
-        directory.writePeers(left ? List.of() : remembered);
+        ClusterView latest = cluster;
+        List<Member> others =
+            latest.members.stream().filter(member -> !member.name().equals(nodeName)).toList();
+        membersWritten = latest.members.size();
+        directory.writePeers(peers.remember(others, latest.current, left, Instant.now()));
       }
     }
   }

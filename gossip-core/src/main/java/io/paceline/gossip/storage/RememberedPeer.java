@@ -17,11 +17,19 @@ import java.util.Optional;
  *
  * @param name the peer's name
  * @param address its last known address
- * @param lastSeen when it was last alive, to the second; absent if it was alive at the time of
- *     writing
+ * @param lastSeen when it was last alive, to the second; absent if it may still run. That includes
+ *     a peer that failed while this node was cut off, or had not found its cluster
  */
 record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSeen) {
   private static final String UP = "up";
+
+  boolean mayRun() {
+    return lastSeen.isEmpty();
+  }
+
+  RememberedPeer lastSeenAt(Instant time) {
+    return new RememberedPeer(name, address, Optional.of(time));
+  }
 
   String format() {
     String seen = lastSeen.map(at -> Long.toString(at.getEpochSecond())).orElse(UP);

@@ -2,6 +2,8 @@ package io.paceline.gossip.storage;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.engine.PreviousRun;
+import io.paceline.gossip.engine.PreviousRun.Kind;
 import io.paceline.gossip.message.PeerAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,39 +34,65 @@ final class RememberedPeers {
   /** When members failed during this run, by name. */
   private final Map<String, Instant> failedSince = new LinkedHashMap<>();
 
-  /**
-   * Loads the peers of the previous run. A peer stored as alive counts as last seen now, because it
-   * may have been alive ever since.
-   */
-  void load(List<RememberedPeer> kept, Instant now) {
-    for (RememberedPeer peer : kept) {
-      Instant seen = peer.lastSeen().orElse(now);
-      if (seen.isAfter(now.minus(FORGET_AFTER))) {
-        unseen.put(peer.name(), new RememberedPeer(peer.name(), peer.address(), Optional.of(seen)));
+  private boolean hadPeer;
+
+  /** Whether the unseen peers are of a cluster that the node has left. */
+  private boolean left;
+
+  /** Loads the peers of the previous run. */
+  PreviousRun load(StoredPeers stored, Instant now) {
+    for (RememberedPeer peer : stored.peers()) {
+      if (peer.lastSeen().orElse(now).isAfter(now.minus(FORGET_AFTER))) {
+        unseen.put(peer.name(), peer);
       }
     }
+    left = stored.left();
+    hadPeer = stored.last() || unseen.values().stream().anyMatch(RememberedPeer::mayRun);
+    return new PreviousRun(
+        !hadPeer ? Kind.NONE : left ? Kind.LEFT : Kind.MEMBER,
+        unseen.values().stream()
+            .map(peer -> new PreviousRun.Peer(peer.name(), peer.address(), peer.mayRun()))
+            .toList());
   }
 
-  /** The peers to store, most recently seen first. */
-  List<RememberedPeer> remember(List<Member> members, String localName, Instant now) {
-    List<RememberedPeer> peers = new ArrayList<>();
+  /**
+   * Returns what to store, the most recently seen peers first.
+   *
+   * @param peers the members without the local one
+   * @param current whether the node's catalog is current. Only then does it believe that a peer
+   *     that it does not reach has failed
+   * @param hasLeft whether the node has left in this run
+   */
+  StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {
+    hadPeer |= !peers.isEmpty();
+    if (left && current && !peers.isEmpty()) {
+      unseen.clear(); // it may have moved to another cluster, which must not meet the former one
+      left = false;
+    }
+    if (current) {
+      unseen.replaceAll((name, peer) -> peer.mayRun() ? peer.lastSeenAt(now) : peer);
+    }
+    List<RememberedPeer> all = new ArrayList<>();
     Map<String, Instant> failed = new LinkedHashMap<>();
-    for (Member member : members) {
-      unseen.remove(member.name());
-      boolean up = member.status().isUp();
-      if (member.status() == MemberStatus.FAILED) {
-        failed.put(member.name(), failedSince.getOrDefault(member.name(), now));
+    for (Member peer : peers) {
+      unseen.remove(peer.name());
+      if (peer.status() == MemberStatus.FAILED
+          && (current || failedSince.containsKey(peer.name()))) {
+        failed.put(peer.name(), failedSince.getOrDefault(peer.name(), now));
       }
-      if (!member.name().equals(localName) && (up || failed.containsKey(member.name()))) {
-        Optional<Instant> lastSeen = Optional.ofNullable(failed.get(member.name()));
-        peers.add(new RememberedPeer(member.name(), PeerAddress.of(member.address()), lastSeen));
+      if (peer.status().isUp() || peer.status() == MemberStatus.FAILED) {
+        Optional<Instant> lastSeen = Optional.ofNullable(failed.get(peer.name()));
+        all.add(new RememberedPeer(peer.name(), PeerAddress.of(peer.address()), lastSeen));
       }
     }
     failedSince.clear();
     failedSince.putAll(failed);
-    peers.addAll(unseen.values());
-    peers.sort(Comparator.comparing(peer -> peer.lastSeen().orElse(Instant.MAX), latestFirst()));
-    return List.copyOf(peers.subList(0, Math.min(PEERS_MAX, peers.size())));
+    all.addAll(unseen.values());
+    all.sort(Comparator.comparing(peer -> peer.lastSeen().orElse(Instant.MAX), latestFirst()));
+    return new StoredPeers(
+        List.copyOf(all.subList(0, Math.min(PEERS_MAX, all.size()))),
+        hadPeer && all.stream().noneMatch(RememberedPeer::mayRun),
+        left || hasLeft);
   }
 
   private static Comparator<Instant> latestFirst() {

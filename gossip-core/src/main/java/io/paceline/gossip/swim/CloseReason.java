@@ -2,6 +2,9 @@ package io.paceline.gossip.swim;
 
 /** Why a stream ended before the engine closed it. */
 public enum CloseReason {
+  /** The host has responded that no process listens on the port. */
+  REFUSED("connection refused"),
+  /** No connection came about for another reason, such as a missing route or no response. */
   CONNECT_FAILED("connection failed"),
   CLOSED_BY_PEER("closed by the peer"),
   /** It took longer than the profile's stream timeout. */
@@ -17,7 +20,7 @@ public enum CloseReason {
 
   /** Whether the connection itself is at fault, and not what was sent over it. */
   boolean isConnectionFailure() {
-    return this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
+    return this == REFUSED || this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
   }
 
   /** A human-readable description. */

@@ -58,6 +58,7 @@ public final class SwimProtocol implements SwimView {
   private final PushPullExchange pushPulls;
   private final EarlyPushPulls earlyPushPulls;
   private final OutgoingStreams streams;
+  private final StreamFailures failures = new StreamFailures();
   private final TcpFallbackOutbox fallback;
   private final PeerPaths paths;
   private final CrashWatches watches;
@@ -196,10 +197,18 @@ public final class SwimProtocol implements SwimView {
     pings.onStreamEnded(nowNanos, stream);
     acceptedWatches.onStreamEnded(stream);
     PeerAddress peer = streams.ended(stream);
-    if (peer != null && suggestsFirewall) {
-      paths.check(nowNanos, peer);
+    if (peer != null) {
+      failures.add(nowNanos, peer, reason);
+      if (suggestsFirewall) {
+        paths.check(nowNanos, peer);
+      }
     }
     pushPulls.onFailed(nowNanos, stream, reason.text());
+  }
+
+  /** Returns why the last stream to an address failed, or null if none has since the given time. */
+  public @Nullable CloseReason streamFailure(PeerAddress address, long sinceNanos) {
+    return failures.since(sinceNanos, address);
   }
 
   /** A datagram could not be sent. */

@@ -152,7 +152,17 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   void onConnectFailed(Throwable cause) {
     LOG.debug("could not open a stream to {}", peer, cause);
-    listener.onClosed(this, CloseReason.CONNECT_FAILED);
+    listener.onClosed(this, connectFailure(cause));
+  }
+
+  /**
+   * Only the text tells a refusal from other errors. If the system translates it, the refusal
+   * counts as a failure of unknown cause, from which the engine concludes nothing.
+   */
+  private static CloseReason connectFailure(Throwable cause) {
+    return String.valueOf(cause.getMessage()).contains("Connection refused")
+        ? CloseReason.REFUSED
+        : CloseReason.CONNECT_FAILED;
   }
 
   @Override

@@ -206,6 +206,7 @@ public final class SeedResolver implements AutoCloseable {
           local = true;
         } else {
           others.add(address);
+          local |= isOtherAddressOfHost(address);
         }
       }
     }
@@ -248,6 +249,21 @@ public final class SeedResolver implements AutoCloseable {
     return listening.getAddress().isAnyLocalAddress()
         ? ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null
         : ip.equals(listening.getAddress());
+  }
+
+  /**
+   * Whether an address names this host and port, although this process is bound to another
+   * interface. Debian maps the host's own name to 127.0.1.1, for example. The address makes this
+   * node a seed, and is dialed as well, because a second process may listen there.
+   */
+  private boolean isOtherAddressOfHost(PeerAddress address) throws SocketException {
+    InetSocketAddress listening = bound.get();
+    InetAddress ip = address.ip();
+    return address.port() == listening.getPort()
+        && !listening.getAddress().isLoopbackAddress()
+        && (ip.isLoopbackAddress()
+            || ip.isAnyLocalAddress()
+            || NetworkInterface.getByInetAddress(ip) != null);
   }
 
   private void onFailure(String seed, Throwable failure) {

@@ -4,10 +4,18 @@ import static io.paceline.gossip.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.gossip.engine.PreviousRun.Kind;
+import io.paceline.gossip.engine.PreviousRun.Peer;
 import io.paceline.gossip.message.PeerAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSearchTest {
   private static final PeerAddress SEED = address(2);
@@ -17,7 +25,7 @@ class ClusterSearchTest {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("seed", List.of(SEED));
     a.refuses(SEED);
-    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
     assertThat(Cause.LOADING.explains(a.freshness())).isTrue();
 
     a.command(new Command.Join(List.of("seed")));
@@ -30,7 +38,7 @@ class ClusterSearchTest {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("seed", List.of(SEED));
     a.refuses(SEED);
-    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMillis(10));
 
@@ -42,5 +50,103 @@ class ClusterSearchTest {
 
     a.pass(Duration.ofSeconds(5));
     assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  // ---- a node that is alone ----
+
+  @ParameterizedTest
+  @CsvSource({
+    // It is a seed itself, so members would dial it.
+    "UNKNOWN, local refusing, true",
+    "UNKNOWN, nat, true",
+    "UNKNOWN, nat refusing, true",
+    "UNKNOWN, local+refusing, true",
+    "NONE, local silent, true",
+    "NONE, local unresolved, true",
+    // This may be a restart during a cut.
+    "UNKNOWN, local silent, false",
+    "UNKNOWN, local unresolved, false",
+    // Other members exist.
+    "NONE, local+silent, false",
+    "NONE, local other-key, false",
+    "MEMBER, other-key, false",
+    // The cluster may run without its seed, and would not dial this node.
+    "NONE, refusing, false",
+    "UNKNOWN, refusing, false",
+    "NONE, unresolved, false",
+    // It was the last member.
+    "MEMBER, silent, true",
+    "LEFT, unresolved, true",
+  })
+  void a_node_that_is_alone_becomes_the_cluster_only_with_evidence(
+      Kind previous, String seeds, boolean isCluster) {
+    DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
+    a.pass(ClusterSearch.PATIENCE.minusSeconds(1));
+    assertThat(a.freshness().isUnknown()).as("members that start together get time").isTrue();
+
+    a.pass(Duration.ofSeconds(isCluster ? 5 : 600));
+    assertThat(a.freshness().isCurrent()).isEqualTo(isCluster);
+  }
+
+  @Test
+  void a_node_is_the_cluster_when_the_hosts_of_all_former_peers_refuse_connections() {
+    DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(100)), "silent");
+    a.pass(Duration.ofMinutes(1)); // its network comes up late
+    formerPeers(100).forEach(peer -> a.refuses(peer.address()));
+    a.pass(Duration.ofSeconds(45));
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void one_silent_former_peer_keeps_a_seed_unknown_until_the_command_that_the_reason_names() {
+    DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(2)), "local refusing");
+    a.refuses(formerPeers(2).get(0).address());
+    a.pass(Duration.ofMinutes(10));
+    assertThat(a.freshness().isUnknown()).isTrue();
+    assertThat(a.freshness().reason()).contains("paceline bootstrap");
+
+    a.command(new Command.Bootstrap());
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_former_peer_is_not_awaited_if_it_had_failed_or_this_node_has_its_address() {
+    List<Peer> former =
+        List.of(new Peer("failed", address(20), false), new Peer("old-name", address(1), true));
+    DialingEngine a = start(new PreviousRun(Kind.MEMBER, former), "silent");
+    a.pass(Duration.ofSeconds(25));
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
+  private static List<Peer> formerPeers(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new Peer("p" + i, address(20 + i), true))
+        .toList();
+  }
+
+  /** Each seed is named after what is at its addresses; {@code a+b} has two addresses. */
+  private static DialingEngine start(PreviousRun previous, String seeds) {
+    Map<String, PeerAddress> hosts =
+        Map.of(
+            "local", address(1),
+            "refusing", address(2),
+            "silent", address(3),
+            "nat", address(4),
+            "other-key", address(5));
+    DialingEngine a = new DialingEngine(1);
+    a.refuses(address(2));
+    a.leadsBack(address(4));
+    a.hasOtherKey(address(5));
+    Map<String, SeedKind> kinds = new LinkedHashMap<>();
+    for (String seed : seeds.split(" ", -1)) {
+      kinds.put(seed, SeedKind.LIST);
+      a.dns.put(
+          seed,
+          Stream.of(seed.split("[+]", -1)).filter(hosts::containsKey).map(hosts::get).toList());
+    }
+    a.command(new Command.ExpectCluster(true, previous));
+    a.command(new Command.Join(kinds));
+    a.command(new Command.Rejoin());
+    return a;
   }
 }

@@ -57,6 +57,7 @@ final class DialingEngine implements Outbox {
   final List<Long> lookups = new ArrayList<>();
 
   private final Set<PeerAddress> refusing = new HashSet<>();
+  private final Set<PeerAddress> otherKey = new HashSet<>();
   private final GossipEngine engine;
   private final VirtualTime time;
   private int incomingStreams;
@@ -119,6 +120,17 @@ final class DialingEngine implements Outbox {
     shown.put(address, nodes);
   }
 
+  /** A NAT or a load balancer leads from this address back to the engine's own process. */
+  void leadsBack(PeerAddress address) {
+    up.put(address, "a");
+    shown.put(address, List.of(node("a", address(1))));
+  }
+
+  /** A process with another key runs there. */
+  void hasOtherKey(PeerAddress address) {
+    otherKey.add(address);
+  }
+
   /** A process that knows one more member answers there. */
   void shows(PeerAddress address, String name, String other, PeerAddress otherAddress) {
     up.put(address, name);
@@ -162,6 +174,11 @@ final class DialingEngine implements Outbox {
   public void openStream(StreamId stream, PeerAddress to, Message first) {
     if (first instanceof Ping) {
       pings.add(new Dial(nowMillis(), to));
+      if (!up.containsKey(to) && refusing.contains(to)) {
+        time.after(
+            Duration.ofMillis(1),
+            () -> engine.onStreamClosed(time.now(), stream, CloseReason.REFUSED));
+      }
       return;
     }
     if (first instanceof PushPull state && state.nodes().isEmpty()) {
@@ -182,10 +199,14 @@ final class DialingEngine implements Outbox {
     }
     dials.add(new Dial(nowMillis(), to));
     String name = up.get(to);
-    if (name == null && refusing.contains(to)) {
+    if (otherKey.contains(to)) {
       time.after(
           Duration.ofMillis(1),
-          () -> engine.onStreamClosed(time.now(), stream, CloseReason.CONNECT_FAILED));
+          () -> engine.onStreamClosed(time.now(), stream, CloseReason.MALFORMED));
+    } else if (name == null && refusing.contains(to)) {
+      time.after(
+          Duration.ofMillis(1),
+          () -> engine.onStreamClosed(time.now(), stream, CloseReason.REFUSED));
     } else if (name == null) {
       time.after(HANGS, () -> engine.onStreamClosed(time.now(), stream, CloseReason.TIMED_OUT));
     } else {

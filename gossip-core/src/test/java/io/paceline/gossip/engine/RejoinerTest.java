@@ -4,22 +4,25 @@ import static io.paceline.gossip.engine.DialingEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.engine.DialingEngine.Dial;
+import io.paceline.gossip.engine.PreviousRun.Kind;
+import io.paceline.gossip.engine.PreviousRun.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a node without a seed finds the peers of its previous run. */
 class RejoinerTest {
   private static DialingEngine remembering(long seed, int peers) {
     DialingEngine a = new DialingEngine(seed);
-    a.command(
-        new Command.Rejoin(
-            IntStream.range(0, peers)
-                .mapToObj(i -> new Command.LastPeer("p" + i, address(10 + i)))
-                .toList()));
+    List<Peer> former =
+        IntStream.range(0, peers).mapToObj(i -> new Peer("p" + i, address(10 + i), true)).toList();
+    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, former)));
+    a.command(new Command.Rejoin());
     return a;
   }
 
@@ -102,6 +105,24 @@ class RejoinerTest {
     a.pass(Duration.ofMinutes(10));
     assertThat(a.dials).isEmpty();
     assertThat(a.knows("stranger")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_node_that_has_left_joins_its_former_peers_only_if_its_seed_fails(boolean seedRuns) {
+    DialingEngine a = new DialingEngine(1);
+    a.dns.put("seed", List.of(address(2)));
+    if (seedRuns) {
+      a.appears("other-cluster", address(2));
+    }
+    a.appears("former", address(10));
+    List<Peer> former = List.of(new Peer("former", address(10), true));
+    a.command(new Command.ExpectCluster(true, new PreviousRun(Kind.LEFT, former)));
+    a.command(new Command.Join(List.of("seed")));
+    a.command(new Command.Rejoin());
+
+    a.pass(Duration.ofSeconds(seedRuns ? 300 : 11));
+    assertThat(a.knows("former")).isEqualTo(!seedRuns);
   }
 
   @Test

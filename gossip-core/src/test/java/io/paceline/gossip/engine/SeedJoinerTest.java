@@ -190,7 +190,7 @@ class SeedJoinerTest {
   void a_node_that_a_provider_listed_alone_is_ready_and_later_merges_with_the_other_half() {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("exec:list", List.of(address(1)));
-    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
     a.command(new Command.Join(Map.of("exec:list", SeedKind.LIST)));
     a.pass(Duration.ofSeconds(1));
     assertThat(a.freshness().isCurrent()).isTrue();
@@ -207,7 +207,7 @@ class SeedJoinerTest {
     List<PeerAddress> foreign = IntStream.range(2, 42).mapToObj(DialingEngine::address).toList();
     foreign.forEach(a::refuses);
     a.dns.put("mdns", foreign);
-    a.command(new Command.ExpectCluster(true, 0));
+    a.command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
     a.command(new Command.Join(Map.of("mdns", SeedKind.SHARED_LIST)));
     a.pass(Duration.ofMillis(100));
     assertThat(a.freshness().isUnknown()).isTrue();

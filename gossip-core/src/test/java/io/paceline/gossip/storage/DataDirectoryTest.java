@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DataDirectoryTest {
+  private static final StoredPeers NO_PEERS = new StoredPeers(List.of(), false, false);
+
   @TempDir private Path parent;
 
   private Path path() {
@@ -90,14 +92,14 @@ final class DataDirectoryTest {
     try (DataDirectory written = DataDirectory.open(path())) {
       written.writeEpoch(17);
       written.writeRegistrations(List.of(kept(full), instance("two")));
-      written.writePeers(peers);
+      written.writePeers(new StoredPeers(peers, true, true));
       written.writeKeyring(ring, "1234");
     }
 
     try (DataDirectory read = DataDirectory.open(path())) {
       assertThat(read.epoch()).isEqualTo(17);
       assertThat(registrations(read)).containsExactly(kept(full), instance("two"));
-      assertThat(read.peers()).isEqualTo(peers);
+      assertThat(read.peers()).isEqualTo(new StoredPeers(peers, true, true));
       assertThat(read.keyring().map(Keyring::keys)).isEqualTo(Optional.of(ring.keys()));
       assertThat(read.configuredKeysHash()).isEqualTo("1234");
     }
@@ -157,7 +159,7 @@ final class DataDirectoryTest {
     try (DataDirectory directory = DataDirectory.open(path())) {
       assertThat(directory.epoch()).isZero();
       assertThat(registrations(directory)).isEmpty();
-      assertThat(directory.peers()).isEmpty();
+      assertThat(directory.peers()).isEqualTo(NO_PEERS);
       assertThat(directory.keyring()).isEmpty();
     }
   }
@@ -168,7 +170,7 @@ final class DataDirectoryTest {
   void stored_files_are_readable_by_their_owner_only() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeKeyring(Keyring.of(List.of(Bytes.wrap(new byte[16]))), "");
-      directory.writePeers(List.of());
+      directory.writePeers(NO_PEERS);
     }
 
     assertThat(permissions(path())).isEqualTo("rwx------");
@@ -244,8 +246,8 @@ final class DataDirectoryTest {
 
       assertThat(directory.epoch()).isEqualTo(3);
       assertThat(registrations(directory)).containsExactly(instance("one"));
-      assertThat(directory.peers()).isEmpty();
-      directory.writePeers(List.of());
+      assertThat(directory.peers()).isEqualTo(NO_PEERS);
+      directory.writePeers(NO_PEERS);
       assertThat(path().resolve("peers")).hasSize(0);
     }
   }
@@ -261,7 +263,7 @@ final class DataDirectoryTest {
     try (DataDirectory directory = DataDirectory.open(path())) {
       assertThat(directory.epoch()).isZero();
       assertThat(registrations(directory)).isEmpty();
-      assertThat(directory.peers()).isEmpty();
+      assertThat(directory.peers()).isEqualTo(NO_PEERS);
     }
   }
 

@@ -14,6 +14,7 @@ import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -72,16 +73,22 @@ final class GossipNodeRestartTest {
   }
 
   @Test
-  void a_node_that_left_does_not_rejoin_automatically(@TempDir Path folder) throws IOException {
+  void a_node_that_left_rejoins_its_former_peers_only_if_it_has_seeds(@TempDir Path folder)
+      throws IOException {
     GossipNode a = nodes.start(config("a"));
-    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
-    GossipNode first = nodes.start(remembering, a);
+    GossipNode retired = nodes.start(config("retired"));
+    retired.abort();
+    GossipNode first = nodes.start(config("b").dataDirectory(folder), a);
     first.leave().orTimeout(30, TimeUnit.SECONDS).join();
     first.abort();
 
-    try (DataDirectory kept = DataDirectory.open(folder.resolve("b"))) {
-      assertThat(kept.peers()).isEmpty();
-      assertThat(kept.epoch()).isPositive();
-    }
+    GossipNode single = nodes.start(config("b").dataDirectory(folder));
+    assertThat(single.catalog().snapshot().freshness().isCurrent()).isTrue();
+    assertThat(single.members()).hasSize(1);
+    single.abort();
+
+    String seed = "127.0.0.1:" + retired.address().getPort();
+    GossipNode again = nodes.start(config("b").dataDirectory(folder).seeds(List.of(seed)));
+    awaitStatus(again, a, MemberStatus.ALIVE);
   }
 }

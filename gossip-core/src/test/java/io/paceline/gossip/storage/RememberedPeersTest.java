@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.engine.PreviousRun.Kind;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.Members;
@@ -46,7 +47,19 @@ final class RememberedPeersTest {
   }
 
   private List<RememberedPeer> remember(Member... members) {
-    return memory.remember(List.of(members), "a", now);
+    return store(true, members).peers();
+  }
+
+  private StoredPeers store(boolean current, Member... members) {
+    return memory.remember(List.of(members), current, false, now);
+  }
+
+  private void load(List<RememberedPeer> peers) {
+    memory.load(new StoredPeers(peers, false, false), now);
+  }
+
+  private Kind kindOfNextRun(StoredPeers stored) {
+    return new RememberedPeers().load(stored, now).kind();
   }
 
   private void pass(Duration time) {
@@ -57,7 +70,6 @@ final class RememberedPeersTest {
   void peers_that_are_alive_or_failed_are_remembered_and_those_that_left_are_not() {
     assertThat(
             remember(
-                member("a", MemberStatus.ALIVE),
                 member("b", MemberStatus.FAILED),
                 member("c", MemberStatus.ALIVE),
                 member("d", MemberStatus.LEFT)))
@@ -75,10 +87,9 @@ final class RememberedPeersTest {
 
   @Test
   void a_peer_of_the_previous_run_is_remembered_until_it_is_a_member_again() {
-    memory.load(List.of(up("b"), seen("c", START.minusSeconds(60))), now);
+    load(List.of(up("b"), seen("c", START.minusSeconds(60))));
+    assertThat(remember()).containsExactly(seen("b", START), seen("c", START.minusSeconds(60)));
     pass(Duration.ofMinutes(1));
-    assertThat(remember(member("a", MemberStatus.ALIVE)))
-        .containsExactly(seen("b", START), seen("c", START.minusSeconds(60)));
     assertThat(remember(member("c", MemberStatus.ALIVE)))
         .containsExactly(up("c"), seen("b", START));
     assertThat(remember()).containsExactly(seen("b", START)); // c was reaped
@@ -86,14 +97,14 @@ final class RememberedPeersTest {
 
   @Test
   void a_peer_of_the_previous_run_is_forgotten_when_reported_as_left() {
-    memory.load(List.of(up("b")), now);
+    load(List.of(up("b")));
     assertThat(remember(member("b", MemberStatus.LEFT))).isEmpty();
     assertThat(remember()).isEmpty();
   }
 
   @Test
   void a_peer_that_was_not_seen_for_a_week_is_forgotten_however_long_it_was_up_before() {
-    memory.load(List.of(seen("b", START.minus(RememberedPeers.FORGET_AFTER)), up("c")), now);
+    load(List.of(seen("b", START.minus(RememberedPeers.FORGET_AFTER)), up("c")));
     assertThat(remember()).containsExactly(seen("c", START));
   }
 
@@ -103,8 +114,34 @@ final class RememberedPeersTest {
     for (int i = 0; i <= RememberedPeers.PEERS_MAX; i++) {
       kept.add(new RememberedPeer("m" + i, address("m"), Optional.of(START.minusSeconds(i))));
     }
-    memory.load(kept, now);
+    load(kept);
     assertThat(remember()).isEqualTo(kept.subList(0, RememberedPeers.PEERS_MAX));
+  }
+
+  @Test
+  void a_peer_that_is_lost_while_the_catalog_is_not_current_may_still_run() {
+    load(List.of(up("b")));
+    StoredPeers cutOff = store(false, member("c", MemberStatus.FAILED));
+    assertThat(cutOff.peers()).containsExactly(up("c"), up("b"));
+    assertThat(cutOff.last()).isFalse();
+
+    assertThat(store(true, member("c", MemberStatus.FAILED)).last()).isTrue();
+    assertThat(store(false, member("c", MemberStatus.FAILED)).last()).as("at its stop").isTrue();
+  }
+
+  @Test
+  void the_last_member_of_a_cluster_is_told_from_a_node_that_never_had_a_peer() {
+    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.NONE);
+    store(true, member("b", MemberStatus.LEFT));
+    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.MEMBER);
+  }
+
+  @Test
+  void the_peers_from_before_a_leave_are_kept_only_until_the_node_has_joined_a_cluster() {
+    memory.load(new StoredPeers(List.of(up("b")), false, true), now);
+    assertThat(store(false)).isEqualTo(new StoredPeers(List.of(up("b")), false, true));
+    assertThat(store(true, member("c", MemberStatus.ALIVE)))
+        .isEqualTo(new StoredPeers(List.of(up("c")), false, false));
   }
 
   @Test

@@ -268,7 +268,7 @@ final class PeerStreamTest {
 
     driver.act(() -> driver.engine.out.openStream(OUTGOING, closedPort, ping(1)));
 
-    driver.awaitInput(new Closed(OUTGOING, CloseReason.CONNECT_FAILED)::equals);
+    driver.awaitInput(new Closed(OUTGOING, CloseReason.REFUSED)::equals);
   }
 
   private static PeerAddress freeAddress() throws IOException {

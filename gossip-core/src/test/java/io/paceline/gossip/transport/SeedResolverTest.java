@@ -56,6 +56,18 @@ class SeedResolverTest {
   }
 
   @Test
+  void a_name_of_this_host_makes_the_node_a_seed_although_it_is_bound_to_another_address() {
+    InetSocketAddress bound = new InetSocketAddress("192.0.2.1", 7946);
+    try (SeedResolver resolver =
+        new SeedResolver("test", SeedProviders.NONE, () -> bound, () -> bound, faults, PATIENCE)) {
+      Found found = resolve(resolver, "127.0.1.1:7946").join();
+      assertThat(found.local()).isTrue();
+      assertThat(found.others()).as("a second process may listen there").hasSize(1);
+      assertThat(resolve(resolver, "127.0.1.1:7947").join().local()).isFalse();
+    }
+  }
+
+  @Test
   void a_provider_that_hangs_occupies_one_thread_and_delays_no_other_seed() {
     Semaphore gate = new Semaphore(0);
     SeedProvider stuck =

@@ -86,6 +86,7 @@ public final class PacelineCommand implements Runnable {
             new RttCommand(),
             new TagsCommand(),
             new KeysCommand(),
+            new BootstrapCommand(),
             new ForceLeaveCommand(),
             new LeaveCommand(),
             new VersionCommand(),

@@ -57,6 +57,7 @@ class PacelineCommandTest {
         "tags",
         "rtt",
         "why",
+        "bootstrap",
         "force-leave",
         "validate",
         "version"

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.PreviousRun;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.Members;
 import java.util.ArrayDeque;
@@ -160,7 +161,7 @@ public final class VirtualNode {
     process = started;
     started.start();
     if (!seeds.isEmpty()) {
-      command(new Command.ExpectCluster(true, 0));
+      command(new Command.ExpectCluster(true, PreviousRun.UNKNOWN));
       command(new Command.Join(seeds));
     }
   }

@@ -110,7 +110,7 @@ final class VirtualStream {
     if (to.isUp() && !to.rejectsStreams()) {
       hop(to, opener.node, () -> hop(opener.node, to, () -> accept(to, first)));
     } else if (to.isUp() || to.hostAnswers()) {
-      hop(to, opener.node, () -> opener.closed(CloseReason.CONNECT_FAILED));
+      hop(to, opener.node, () -> opener.closed(CloseReason.REFUSED));
     } // a host that is gone says nothing: the opener times out
   }
 

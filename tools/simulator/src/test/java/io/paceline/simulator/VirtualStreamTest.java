@@ -44,7 +44,7 @@ class VirtualStreamTest {
     world.simulation.node("b").crash(true);
     open();
     world.simulation.run(Duration.ofMillis(100));
-    assertThat(streamInputs("a")).containsExactly("own stream closed: CONNECT_FAILED");
+    assertThat(streamInputs("a")).containsExactly("own stream closed: REFUSED");
 
     world = pair(NetworkOptions.calm());
     world.simulation.node("b").crash(false);

@@ -39,6 +39,7 @@ public final class ClusterApi {
   public void addTo(Router.Builder routes) {
     routes
         .write("/v1/agent/force-leave/", Right.OPERATE, this::forceLeave)
+        .write("/v1/paceline/bootstrap", Right.OPERATE, call -> bootstrap())
         .get("/v1/paceline/members", Right.READ, this::members)
         .get("/v1/paceline/why/", Right.READ, this::why)
         .get("/v1/paceline/rtt/", Right.READ, this::rtt)
@@ -51,6 +52,10 @@ public final class ClusterApi {
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
+  }
+
+  private CompletionStage<HttpReply> bootstrap() {
+    return node.bootstrap().thenApply(done -> HttpReply.empty());
   }
 
   /** With the tags as they are gossiped; {@code /v1/agent/members} adds Consul's. */

@@ -9,7 +9,9 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.Command.LastPeer;
+import io.paceline.gossip.engine.PreviousRun;
+import io.paceline.gossip.engine.PreviousRun.Kind;
+import io.paceline.gossip.engine.PreviousRun.Peer;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -223,6 +225,52 @@ class CatalogFreshnessTest {
     assertThat(all.get(0).catalog().service("n1").isAbsent()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 1", "6, 2", "40, 1"})
+  void the_survivors_of_a_mass_failure_accept_it_soon_if_the_hosts_refuse_connections(
+      int size, int survivors) {
+    List<VirtualNode> all = cluster(size);
+    all.subList(survivors, size).forEach(node -> node.crash(true));
+    VirtualNode survivor = all.get(0);
+    await(() -> survivor.catalog().services().size() == survivors, ofMinutes(6));
+    awaitCurrent(all.subList(0, survivors), ofSeconds(8));
+  }
+
+  @Test
+  void a_crash_beside_a_cut_does_not_make_the_silent_peers_absent() {
+    List<VirtualNode> all = cluster(4);
+    simulation.split(List.of(all.subList(0, 2), all.subList(2, 4)));
+    all.get(1).crash(true);
+    simulation.run(ofMinutes(2));
+    assertThat(all.get(0).catalog().service("n3").isUnknown()).isTrue();
+  }
+
+  @Test
+  void a_member_that_was_cut_off_is_current_soon_after_the_heal_without_a_seed() {
+    List<VirtualNode> all = cluster(3);
+    all.get(0).crash(false); // the seed
+    List<VirtualNode> later = List.of(start("a", "n1"), start("b", "n1"));
+    simulation.run(ofSeconds(40));
+    simulation.split(List.of(List.of(all.get(2)), List.of(all.get(1), later.get(0), later.get(1))));
+    simulation.run(ofMinutes(2));
+    simulation.heal();
+    awaitCurrent(List.of(all.get(2)), ofSeconds(10));
+  }
+
+  @Test
+  void a_member_that_joins_a_sole_survivor_is_stale_with_it_until_the_bootstrap() {
+    List<VirtualNode> all = cluster(3);
+    all.subList(1, 3).forEach(node -> node.crash(false));
+    simulation.run(ofSeconds(40));
+    VirtualNode joiner = start("joiner", "n0");
+    await(() -> freshness(joiner).isStale(), ofSeconds(25));
+    assertThat(joiner.catalog().service("n0").entries()).hasSize(1);
+    assertThat(freshness(all.get(0)).reason()).contains("paceline bootstrap");
+
+    all.get(0).command(new Command.Bootstrap());
+    awaitCurrent(List.of(all.get(0), joiner), ofSeconds(3));
+  }
+
   @Test
   void a_process_that_was_paused_is_stale_until_it_has_caught_up() {
     VirtualNode paused = cluster(3).get(2);
@@ -263,9 +311,9 @@ class CatalogFreshnessTest {
 
   private static void restartRemembering(VirtualNode node, List<VirtualNode> peers) {
     start(node);
-    node.command(new Command.ExpectCluster(false, peers.size()));
-    node.command(
-        new Command.Rejoin(peers.stream().map(p -> new LastPeer(p.name(), p.address())).toList()));
+    List<Peer> former = peers.stream().map(p -> new Peer(p.name(), p.address(), true)).toList();
+    node.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, former)));
+    node.command(new Command.Rejoin());
   }
 
   /** From now on, no catalog of the readers calls a service of the owners absent. */

@@ -1,0 +1,41 @@
+package io.paceline.gossip.engine;
+
+import io.paceline.gossip.message.PeerAddress;
+import java.util.List;
+
+/**
+ * What a node knows of the cluster that it belonged to before this start.
+ *
+ * @param peers the most promising first
+ */
+public record PreviousRun(Kind kind, List<Peer> peers) {
+  /** The run of a node without a data directory. */
+  public static final PreviousRun UNKNOWN = new PreviousRun(Kind.UNKNOWN, List.of());
+
+  /** How the previous run ended. */
+  public enum Kind {
+    /** Nothing is stored, so this may be the first start or a restart. */
+    UNKNOWN,
+    /** The node has never had a peer. */
+    NONE,
+    /** The node was a member of a cluster, perhaps its last one. */
+    MEMBER,
+    /** The node was a member of a cluster, and has left it. */
+    LEFT
+  }
+
+  /**
+   * A former peer, and its last address.
+   *
+   * @param mayRun false if the node had accepted that this peer has failed
+   */
+  public record Peer(String name, PeerAddress address, boolean mayRun) {}
+
+  public PreviousRun {
+    peers = List.copyOf(peers);
+  }
+
+  boolean hadCluster() {
+    return kind == Kind.MEMBER || kind == Kind.LEFT;
+  }
+}
