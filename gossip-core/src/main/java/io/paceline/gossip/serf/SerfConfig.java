@@ -17,7 +17,8 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /**
    * A graceful leave.
    *
-   * @param broadcastTimeout how long each of the two leave broadcasts may take to spread
+   * @param broadcastTimeout how long each of the two leave broadcasts may take to spread. Both and
+   *     the delay must fit in the time that a closing node allows, or peers see a crash
    * @param propagateDelay how long the node keeps acking probes afterwards, while the leave
    *     propagates
    */
@@ -104,7 +105,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /** The defaults for the given SWIM timing. */
   public static SerfConfig of(SwimConfig swim) {
     return new SerfConfig(
-        new Leaving(Duration.ofSeconds(5), Duration.ofSeconds(1)),
+        new Leaving(Duration.ofMillis(1500), Duration.ofSeconds(1)),
         new Memory(
             Duration.ofSeconds(15),
             Duration.ofSeconds(30),

@@ -28,6 +28,7 @@ final class Dissemination {
   private long nextTickNanos;
 
   private DeadlineQueue.@Nullable Timer tick;
+  private boolean delegateStarved;
 
   Dissemination(SwimCore core) {
     this.core = core;
@@ -72,11 +73,27 @@ final class Dissemination {
     core.out.packet(packet.to(), packet.parts(), false);
   }
 
+  /**
+   * SWIM's broadcasts go first, as in memberlist. But if they have left no room for the delegate's,
+   * those go first in the next packet. In a rollout they would otherwise wait for seconds.
+   */
   private void fill(long nowNanos, PacketBuilder packet) {
+    boolean delegateFirst = delegateStarved;
+    if (delegateFirst) {
+      core.delegate.fill(nowNanos, packet);
+    }
     if (!queue.isEmpty()) {
       queue.fill(packet, transmitsMax());
     }
-    core.delegate.fill(nowNanos, packet);
+    int parts = packet.parts().size();
+    if (!delegateFirst) {
+      core.delegate.fill(nowNanos, packet);
+    }
+    delegateStarved =
+        !delegateFirst
+            && core.delegate.hasBroadcasts()
+            && packet.parts().size() <= parts + 1
+            && packet.remaining() < core.sizer.packetBytesMax() / 4;
   }
 
   private int transmitsMax() {

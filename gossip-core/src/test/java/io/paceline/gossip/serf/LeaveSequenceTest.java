@@ -49,11 +49,11 @@ class LeaveSequenceTest {
   }
 
   @Test
-  void a_leave_finishes_even_if_no_peer_receives_it() {
+  void a_leave_finishes_before_a_closing_node_gives_up_even_if_no_peer_receives_it() {
     a.serf.leave(a.nowNanos);
-    a.pass(Duration.ofMillis(4990));
+    a.pass(Duration.ofMillis(1490));
     assertThat(a.swim.left).isFalse();
-    a.pass(Duration.ofMillis(6020));
+    a.pass(Duration.ofMillis(2560));
     assertThat(a.events.leavesFinished).isEqualTo(1);
   }
 
