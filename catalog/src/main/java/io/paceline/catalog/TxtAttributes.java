@@ -2,8 +2,10 @@ package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Names;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ import java.util.Optional;
 @AutoValue
 public abstract class TxtAttributes {
   /** No attributes: a TXT record with one empty string. */
-  public static final TxtAttributes NONE = new AutoValue_TxtAttributes(List.of());
+  public static final TxtAttributes NONE = new AutoValue_TxtAttributes(Bytes.EMPTY);
 
   /** All strings of a TXT record together, each with its length byte (RFC 6763 section 6.2). */
   public static final int BYTES_MAX = 8_900;
@@ -92,7 +94,12 @@ public abstract class TxtAttributes {
       throw new IllegalArgumentException(
           "TXT attributes take " + bytes + " bytes, at most " + BYTES_MAX + " are allowed");
     }
-    return unique.isEmpty() ? NONE : new AutoValue_TxtAttributes(List.copyOf(unique.values()));
+    ByteBuffer data = ByteBuffer.allocate(bytes);
+    for (Attribute entry : unique.values()) {
+      Bytes string = string(entry);
+      data.put((byte) string.size()).put(string.asByteBuffer());
+    }
+    return unique.isEmpty() ? NONE : new AutoValue_TxtAttributes(Bytes.wrap(data.array()));
   }
 
   /** Attributes with text values, in the map's order of iteration. */
@@ -102,12 +109,20 @@ public abstract class TxtAttributes {
     return of(entries);
   }
 
-  /** The attributes in record order. */
-  public abstract List<Attribute> entries();
+  /**
+   * The strings, each after its length, as in the data of a TXT record (RFC 1035 section 3.3.14).
+   * Every member holds the attributes of all instances, and objects would take ten times the room.
+   */
+  abstract Bytes data();
+
+  /** Returns the attributes in record order. Each call decodes them anew. */
+  public List<Attribute> entries() {
+    return strings().stream().map(TxtAttributes::attribute).toList();
+  }
 
   /** Whether there are no attributes. */
   public boolean isEmpty() {
-    return entries().isEmpty();
+    return data().isEmpty();
   }
 
   /** Whether the key is there, with or without a value. */
@@ -126,7 +141,26 @@ public abstract class TxtAttributes {
 
   /** The strings of the TXT record: {@code key} or {@code key=value}, each at most 255 bytes. */
   public List<Bytes> strings() {
-    return entries().stream().map(TxtAttributes::string).toList();
+    List<Bytes> strings = new ArrayList<>();
+    for (ByteBuffer in = data().asByteBuffer(); in.hasRemaining(); ) {
+      byte[] string = new byte[Byte.toUnsignedInt(in.get())];
+      in.get(string);
+      strings.add(Bytes.wrap(string));
+    }
+    return List.copyOf(strings);
+  }
+
+  private static Attribute attribute(Bytes string) {
+    byte[] bytes = string.toByteArray();
+    int end = 0;
+    while (end < bytes.length && bytes[end] != '=') {
+      end++;
+    }
+    return new AutoValue_TxtAttributes_Attribute(
+        new String(bytes, 0, end, StandardCharsets.US_ASCII),
+        end == bytes.length
+            ? Optional.empty()
+            : Optional.of(Bytes.wrap(Arrays.copyOfRange(bytes, end + 1, bytes.length))));
   }
 
   private static Bytes string(Attribute entry) {

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.TxtAttributes.Attribute;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ public final class HeapSize {
 
   private static final int REFERENCE = 4;
   private static final int OPTIONAL = 16;
-  private static final int ATTRIBUTE = 44;
+  private static final int ATTRIBUTES = 64;
   private static final int CHECK = 48;
   private static final int TAGGED_ADDRESS = 24;
   private static final int NODE = 300;
@@ -40,8 +39,9 @@ public final class HeapSize {
     for (String tag : instance.tags()) {
       bytes += REFERENCE + of(tag);
     }
-    for (Attribute attribute : instance.attributes().entries()) {
-      bytes += ATTRIBUTE + of(attribute.key()) + attribute.value().map(HeapSize::of).orElse(0L);
+    bytes += instance.attributes().isEmpty() ? 0 : ATTRIBUTES;
+    for (Bytes attribute : instance.attributes().strings()) {
+      bytes += 1 + attribute.size();
     }
     for (var tagged : instance.taggedAddresses().entrySet()) {
       bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().host());

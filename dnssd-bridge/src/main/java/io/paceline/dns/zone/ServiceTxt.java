@@ -63,8 +63,9 @@ final class ServiceTxt {
 
   private void addAttributes(TxtAttributes attributes) {
     List<Bytes> encoded = attributes.strings();
+    List<TxtAttributes.Attribute> entries = attributes.entries();
     for (int i = 0; i < encoded.size(); i++) {
-      add(attributes.entries().get(i).key(), encoded.get(i));
+      add(entries.get(i).key(), encoded.get(i));
     }
   }
 
