@@ -2,6 +2,7 @@ package io.paceline.gossip.engine;
 
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.replication.CatalogCounter;
+import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param swim what the failure detector counted
  * @param dropped messages of peers that the Serf layer dropped, by reason
  * @param catalog what the service catalog counted
+ * @param catalogMemory how full the service catalog is
  * @param queued queued broadcasts, by queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy
  * @param tally counts of events, queries, push/pulls and round trips
@@ -23,6 +25,7 @@ public record EngineMetrics(
     Map<SwimCounter, Long> swim,
     Map<SerfDrop, Long> dropped,
     Map<CatalogCounter, Long> catalog,
+    CatalogProtocol.Memory catalogMemory,
     Map<String, Integer> queued,
     int healthScore,
     Tally tally) {
@@ -32,6 +35,7 @@ public record EngineMetrics(
           new Counters<>(SwimCounter.class).snapshot(),
           new Counters<>(SerfDrop.class).snapshot(),
           new Counters<>(CatalogCounter.class).snapshot(),
+          new CatalogProtocol.Memory(0, 0, false),
           new LinkedHashMap<>(),
           0,
           new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().metrics()));

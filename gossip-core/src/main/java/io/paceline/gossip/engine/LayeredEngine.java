@@ -369,6 +369,7 @@ public final class LayeredEngine implements GossipEngine {
         swim.counters().snapshot(),
         serf.drops().snapshot(),
         catalog.counters().snapshot(),
+        catalog.memory(),
         queued,
         swim.healthScore(),
         new EngineMetrics.Tally(

@@ -90,12 +90,19 @@ public final class NodeMetrics {
   private static final MetricFamily FRESHNESS =
       gauge(
               "paceline.catalog.freshness",
-              "1 for the state that the gossip catalog is in, and 0 for the other states.")
+              "1 for the state that the gossip catalog is in, and 0 for the other states. It is"
+                  + " stale while the changes of any member are rejected.")
           .tag("state", Freshness.State.values());
   private static final MetricFamily STALENESS =
       gauge(
           "paceline.catalog.staleness.seconds",
           "How long the gossip catalog has been stale; otherwise 0.");
+  private static final MetricFamily CATALOG_MEMORY =
+      gauge(
+              "paceline.catalog.memory.bytes",
+              "Heap that the services of the other members use, and its limit. One member may use"
+                  + " only as much as remains free, so a large one is rejected earlier.")
+          .tag("kind", "used", "limit");
   private static final MetricFamily CATALOG =
       counter("paceline.catalog", "Events of the catalog's replication.")
           .tag("event", CatalogCounter.values());
@@ -112,7 +119,8 @@ public final class NodeMetrics {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
-    gathered.addFreshness(catalog.front().snapshot().freshness());
+    gathered.addFreshness(
+        catalog.front().snapshot().freshness(), engine.catalogMemory().rejecting());
     gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
@@ -124,6 +132,8 @@ public final class NodeMetrics {
     engine.swim().forEach((counter, count) -> add(SWIM, count, word(counter)));
     engine.dropped().forEach((reason, count) -> add(DROPPED, count, word(reason)));
     engine.catalog().forEach((counter, count) -> add(CATALOG, count, word(counter)));
+    add(CATALOG_MEMORY, engine.catalogMemory().usedBytes(), "used");
+    add(CATALOG_MEMORY, engine.catalogMemory().limitBytes(), "limit");
     engine.queued().forEach((queue, size) -> add(QUEUED, size, queue));
     add(HEALTH, engine.healthScore());
     addTally(engine.tally());
@@ -162,9 +172,11 @@ public final class NodeMetrics {
     add(SUSPECTS, suspect);
   }
 
-  private void addFreshness(Freshness catalog) {
+  private void addFreshness(Freshness catalog, boolean rejecting) {
+    Freshness.State shown =
+        rejecting && catalog.isCurrent() ? Freshness.State.STALE : catalog.state();
     for (Freshness.State state : Freshness.State.values()) {
-      add(FRESHNESS, state == catalog.state() ? 1 : 0, word(state));
+      add(FRESHNESS, state == shown ? 1 : 0, word(state));
     }
     add(STALENESS, catalog.age().toSeconds());
   }

@@ -10,12 +10,16 @@ import java.util.Map;
 /**
  * Acknowledges the logs of peers that ask for it; see {@link AckCollector}. A copy that is behind
  * is completed from its owner first. The ack is sent only when the local readers see the copy.
+ *
+ * <p>A member without room for the log acknowledges it too, as soon as it has {@linkplain
+ * OwnerLog#withholdOutdated hidden the instances} that must get no more calls.
  */
 final class AckResponder {
   private final String localName;
   private final CatalogOutbox outbox;
   private final PeerTable peers;
   private final Replicas replicas;
+  private final RefusedLogs refused;
   private final AntiEntropy antiEntropy;
   private final CatalogTransmitter transmitter;
 
@@ -27,12 +31,14 @@ final class AckResponder {
       CatalogOutbox outbox,
       PeerTable peers,
       Replicas replicas,
+      RefusedLogs refused,
       AntiEntropy antiEntropy,
       CatalogTransmitter transmitter) {
     this.localName = localName;
     this.outbox = outbox;
     this.peers = peers;
     this.replicas = replicas;
+    this.refused = refused;
     this.antiEntropy = antiEntropy;
     this.transmitter = transmitter;
   }
@@ -42,8 +48,9 @@ final class AckResponder {
     if (wanted == null || !wanted.owner().equals(owner.name())) {
       return;
     }
-    awaited.put(owner.name(), wanted);
-    if (!respondIfReached(owner.name()) && antiEntropy.wants(nowNanos, wanted)) {
+    boolean first = !wanted.equals(awaited.put(owner.name(), wanted));
+    if (!respondIfReached(owner.name())
+        && (antiEntropy.wants(nowNanos, wanted) || (first && refused.contains(owner.name())))) {
       OwnerLog copy = replicas.log(owner.name());
       if (copy == null) {
         antiEntropy.requestWhole(owner, owner.name());
@@ -53,9 +60,21 @@ final class AckResponder {
     }
   }
 
-  /** These blocks were merged. */
+  /** These blocks were merged or rejected. */
   void onBlocks(List<LogBlock> blocks) {
-    blocks.forEach(block -> respondIfReached(block.owner()));
+    for (LogBlock block : blocks) {
+      String owner = block.owner();
+      if (!respondIfReached(owner) && refused.contains(owner) && continuesCopy(block)) {
+        respondIfReached(owner, LogState.of(block));
+      }
+    }
+  }
+
+  /** Returns whether the block has all changes that the local copy lacks, up to its own end. */
+  private boolean continuesCopy(LogBlock block) {
+    OwnerLog copy = replicas.log(block.owner());
+    return block.whole()
+        || (copy != null && copy.logId().equals(block.logId()) && block.from() <= copy.upTo());
   }
 
   void forget(String owner) {
@@ -63,16 +82,17 @@ final class AckResponder {
   }
 
   private boolean respondIfReached(String owner) {
+    OwnerLog copy = awaited.containsKey(owner) ? replicas.log(owner) : null;
+    return copy != null && respondIfReached(owner, LogState.of(copy));
+  }
+
+  private boolean respondIfReached(String owner, LogState seen) {
     LogState wanted = awaited.get(owner);
-    OwnerLog copy = wanted == null ? null : replicas.log(owner);
-    if (wanted == null
-        || copy == null
-        || !copy.logId().equals(wanted.logId())
-        || copy.upTo() < wanted.upTo()) {
+    if (wanted == null || !seen.logId().equals(wanted.logId()) || seen.upTo() < wanted.upTo()) {
       return false;
     }
     awaited.remove(owner);
-    Ack ack = new Ack(localName, List.of(LogState.of(copy)));
+    Ack ack = new Ack(localName, List.of(seen));
     outbox.afterDelivery(() -> send(owner, ack));
     return true;
   }

@@ -127,8 +127,11 @@ final class BlockReceiver {
 
   private void onRefused(long nowNanos, LogBlock block) {
     counters.increment(CatalogCounter.REFUSED);
-    refused.onRefused(
-        nowNanos, requireNonNull(peers.capable(block.owner())), block, replicas.log(block.owner()));
+    OwnerLog held = replicas.log(block.owner());
+    refused.onRefused(nowNanos, requireNonNull(peers.capable(block.owner())), block, held);
+    if (held != null) {
+      held.withholdOutdated(block);
+    }
   }
 
   // ---- gaps ----

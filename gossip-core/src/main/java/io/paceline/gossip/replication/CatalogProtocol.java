@@ -129,7 +129,8 @@ public final class CatalogProtocol {
             peers,
             timers);
     ackCollector = new AckCollector(localName, timers, peers, local, transmitter);
-    ackResponder = new AckResponder(localName, outbox, peers, replicas, antiEntropy, transmitter);
+    ackResponder =
+        new AckResponder(localName, outbox, peers, replicas, refused, antiEntropy, transmitter);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -369,6 +370,13 @@ public final class CatalogProtocol {
   /** Logs that are held here, the local one included once it was published. */
   int logs() {
     return replicas.size();
+  }
+
+  /** The memory of the other members' services. Above the limit, changes are rejected. */
+  public record Memory(long usedBytes, long limitBytes, boolean rejecting) {}
+
+  public Memory memory() {
+    return new Memory(replicas.heapBytes(), replicas.heapBytesMax(), !refused.isEmpty());
   }
 
   public Counters<CatalogCounter> counters() {

@@ -1,11 +1,13 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.hash.StableHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +51,9 @@ final class OwnerLog {
   private final long hash;
   private final Map<String, CatalogRecord> byId = new LinkedHashMap<>();
   private final TreeMap<Long, CatalogRecord> byVersion = new TreeMap<>();
+
+  /** The ids whose instances are not shown, each with the version of the change that says so. */
+  private final Map<String, Long> withheld = new HashMap<>(); // looked up only
 
   private LogId logId;
   private VersionRanges seen = new VersionRanges();
@@ -136,7 +141,7 @@ final class OwnerLog {
   List<ServiceInstance> instances() {
     List<ServiceInstance> instances = new ArrayList<>();
     for (CatalogRecord record : byId.values()) {
-      if (record.instance() != null) {
+      if (record.instance() != null && !withheld.containsKey(record.id())) {
         instances.add(record.instance());
       }
     }
@@ -348,6 +353,47 @@ final class OwnerLog {
     return new Decoded(block.withRecords(records), added - freed);
   }
 
+  /**
+   * Takes the bad news from a block for which there is no room. An instance that has failed, moved,
+   * begun to drain or ended is no longer shown. Its record stays, so this needs no memory.
+   */
+  void withholdOutdated(LogBlock block) {
+    boolean later = block.logId().isAfter(logId);
+    Map<String, CatalogRecord> news = new LinkedHashMap<>();
+    if (block.whole()) {
+      for (CatalogRecord held : byId.values()) {
+        news.put(held.id(), CatalogRecord.tombstone(held.id(), block.to()));
+      }
+    }
+    block.records().forEach(record -> news.put(record.id(), record));
+    for (CatalogRecord record : news.values()) {
+      CatalogRecord held = byId.get(record.id());
+      ServiceInstance old = held == null ? null : held.instance();
+      if (held == null
+          || old == null
+          || (!later && record.version() <= withheld.getOrDefault(held.id(), held.version()))) {
+        continue;
+      }
+      if (!isOutdated(old, record.decoded(owner).instance())) {
+        if (withheld.remove(held.id()) != null) {
+          listener.onChange(null, old);
+        }
+      } else if (withheld.put(held.id(), record.version()) == null) {
+        listener.onChange(old, null);
+      }
+    }
+  }
+
+  /** Returns whether a call to the old instance may fail, given its latest state. */
+  private static boolean isOutdated(ServiceInstance old, @Nullable ServiceInstance latest) {
+    return latest == null
+        || (latest.health() == HealthStatus.CRITICAL && old.health() != HealthStatus.CRITICAL)
+        || (latest.drainingUntil().isPresent() && old.drainingUntil().isEmpty())
+        || !latest.service().equals(old.service())
+        || !latest.address().equals(old.address())
+        || latest.port() != old.port();
+  }
+
   /** How many bytes a block of the same generation would add. */
   long growth(LogBlock block) {
     long growth = block.whole() ? -bytes : 0;
@@ -392,7 +438,7 @@ final class OwnerLog {
     heapBytes += record.heapBytes();
     recordHashes += record.hash();
     tombstones += record.isTombstone() ? 1 : 0;
-    listener.onChange(before == null ? null : before.instance(), record.instance());
+    listener.onChange(before == null ? null : release(before), record.instance());
   }
 
   private void forget(CatalogRecord record) {
@@ -402,6 +448,11 @@ final class OwnerLog {
     heapBytes -= record.heapBytes();
     recordHashes -= record.hash();
     tombstones -= record.isTombstone() ? 1 : 0;
-    listener.onChange(record.instance(), null);
+    listener.onChange(release(record), null);
+  }
+
+  /** Ends the withholding of a record that is replaced, and returns what was shown of it. */
+  private @Nullable ServiceInstance release(CatalogRecord record) {
+    return withheld.remove(record.id()) == null ? record.instance() : null;
   }
 }

@@ -129,6 +129,10 @@ final class RefusedLogs {
     }
   }
 
+  boolean isEmpty() {
+    return byOwner.isEmpty();
+  }
+
   boolean contains(String owner) {
     return byOwner.containsKey(owner);
   }

@@ -83,6 +83,14 @@ final class Replicas {
     return logs.size();
   }
 
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  long heapBytesMax() {
+    return config.replicasHeapMax();
+  }
+
   /** Records of all logs, tombstones included. */
   int records() {
     return logs.values().stream().mapToInt(OwnerLog::size).sum();

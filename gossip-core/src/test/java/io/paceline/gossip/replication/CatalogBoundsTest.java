@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Storage limits per owner and in total: the owner gets an error, and peers count rejections. */
@@ -337,6 +340,55 @@ class CatalogBoundsTest {
 
     cluster.runFor(SETTLED);
     assertThat(catalog.snapshot().freshness().isCurrent()).isTrue();
+  }
+
+  /** Returns a peer that shows the owner's service web, and has no room for its further changes. */
+  private Node fullPeerOf(Node owner) {
+    Node full = cluster.start("full", 0, true, limited(ENOUGH, 16 << 20, HEAP_FOR_THREE));
+    cluster.running().forEach(cluster::announce);
+    owner.register(checked("web", HealthStatus.PASSING, ""));
+    cluster.runFor(SETTLED);
+    registerBig(owner, 3);
+    for (int i = 0; refused(full) == 0; i++) {
+      owner.register("small", "small-" + i);
+      cluster.runFor(Duration.ofMillis(100));
+    }
+    assertThat(full.catalog.memory().rejecting()).isTrue();
+    assertThat(full.catalog.snapshot().service("web").entries()).hasSize(1);
+    return full;
+  }
+
+  @Test
+  void a_peer_without_room_hides_an_instance_for_as_long_as_it_fails() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
+    Node full = fullPeerOf(owner);
+    String output = "x".repeat(500);
+
+    owner.register(checked("web", HealthStatus.CRITICAL, output));
+    cluster.runFor(SETTLED);
+    assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
+
+    owner.register(checked("web", HealthStatus.PASSING, output));
+    cluster.runFor(SETTLED);
+    assertThat(full.catalog.snapshot().service("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void a_peer_without_room_acknowledges_a_drain_whose_broadcast_it_has_missed() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
+    Node full = fullPeerOf(owner);
+    cluster.loss = 1;
+    owner.register(
+        checked("web", HealthStatus.PASSING, "").toBuilder().drainingUntil(Instant.EPOCH).build());
+    cluster.runFor(Duration.ofSeconds(1));
+    cluster.loss = 0;
+
+    CompletableFuture<Acknowledgements> acks = new CompletableFuture<>();
+    owner.catalog.awaitAcks(cluster.now(), acks::complete);
+    cluster.runFor(Acknowledgements.TIME_LIMIT);
+
+    assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
+    assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
   }
 
   private Node node(String name) {
