@@ -53,6 +53,17 @@ groups:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} for {{ $labels.use }} is valid for less than 14 more days.
           runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
 
+      # One member may use only as much as remains free, so a large one is rejected well before 100 %.
+      - alert: PacelineCatalogAlmostFull
+        expr: |
+          paceline_catalog_memory_bytes{kind="used"}
+            / ignoring (kind) paceline_catalog_memory_bytes{kind="limit"} > 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The catalog of {{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinecatalogalmostfull
+
       - alert: PacelineLimitReached
         expr: |
           max by (job, instance, node) (

@@ -1,1 +1,237 @@
-../../../monitoring/alerts.yaml
+# Prometheus alert rules for Paceline. docs/how-to/monitor.md says how to install them.
+#
+# The rules assume one scrape job for each cluster (datacenter), with "paceline" in its name.
+# Each runbook_url is a path in Paceline's repository: put the address of your copy in front of it.
+groups:
+  - name: paceline-services
+    rules:
+      # Several agents report each service. Instances that were deregistered, that are in maintenance, or whose member has left
+      # are out on purpose, so a deployment or a scale-down does not fire this.
+      - alert: PacelineServiceDown
+        expr: |
+          max by (job, service) (
+            sum by (job, instance, service) (paceline_service_instances{status=~"passing|warning"})
+          ) == 0
+          and max by (job, service) (paceline_service_instances{status=~"critical|lost"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service }} has no healthy instance in {{ $labels.job }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
+
+  - name: paceline-agent
+    rules:
+      - alert: PacelineAgentDown
+        expr: up{job=~".*paceline.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape the agent at {{ $labels.instance }}.
+          runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
+
+      # A target that is no longer discovered has no series "up", and all other rules then stay silent.
+      - alert: PacelineMetricsMissing
+        expr: absent(paceline_gossip_health)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus has no metrics of any Paceline member.
+          runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
+
+      - alert: PacelineInvalidFile
+        expr: paceline_agent_file_errors > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} cannot apply a file of services, tokens or options."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
+
+      - alert: PacelineCertificateExpiring
+        expr: paceline_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} for {{ $labels.use }} is valid for less than 14 more days.
+          runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
+
+      # One member may use only as much as remains free, so a large one is rejected well before 100 %.
+      - alert: PacelineCatalogAlmostFull
+        expr: |
+          paceline_catalog_memory_bytes{kind="used"}
+            / ignoring (kind) paceline_catalog_memory_bytes{kind="limit"} > 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The catalog of {{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinecatalogalmostfull
+
+      - alert: PacelineLimitReached
+        expr: |
+          max by (job, instance, node) (
+               increase(paceline_catalog_total{event=~"refused|reservations_refused"}[15m]) > 0
+            or increase(paceline_gossip_swim_total{event="members_refused"}[15m]) > 0
+            or increase(paceline_wan_limits_reached_total[15m]) > 0
+            or increase(paceline_mdns_imports_dropped_total[15m]) > 0
+            or increase(paceline_kubernetes_pods_ignored_total[15m]) > 0
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has rejected members or instances because of a limit."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
+
+      # A kind of fault has no series until it first occurs, so increase() would miss the first bug.
+      - alert: PacelineInternalError
+        expr: |
+          max by (job, instance, node) (
+               paceline_gossip_faults_total{kind=~"bug:.*"} > 0
+            or paceline_http_faults_total{kind=~"bug:.*"} > 0
+            or paceline_dns_bugs_total > 0
+          )
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.node }} has hit a bug in Paceline since it started."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineinternalerror
+
+  - name: paceline-gossip
+    rules:
+      - alert: PacelineMembersFailed
+        expr: max by (job) (paceline_gossip_members{status="failed"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Failed members in {{ $labels.job }}: {{ $value }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
+
+      # A lost zone or switch, also if Prometheus cannot reach the lost side. The median ignores an agent that is cut off alone.
+      - alert: PacelineManyMembersFailed
+        expr: |
+          quantile by (job) (0.5,
+              sum by (job, instance) (paceline_gossip_members{status="failed"})
+            / sum by (job, instance) (paceline_gossip_members{status=~"alive|failed"})
+          ) >= 0.2
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the members of {{ $labels.job }} have failed."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
+
+      - alert: PacelineClusterSplit
+        expr: |
+          min by (job) (paceline_gossip_members{status="alive"})
+            < count by (job) (paceline_gossip_members{status="alive"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: An agent of {{ $labels.job }} sees fewer alive members ({{ $value }}) than there are running agents.
+          runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
+
+      - alert: PacelineMemberFlapping
+        expr: increase(paceline_gossip_swim_total{event="refutations"}[15m]) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is repeatedly suspected or declared dead, although it is running."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinememberflapping
+
+      - alert: PacelineMemberSlow
+        expr: avg_over_time(paceline_gossip_health[5m]) >= 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} misses acks, because its process or its network is slow."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
+
+      - alert: PacelineUdpBlocked
+        expr: increase(paceline_gossip_swim_total{event="probes_acked_by_tcp"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} reaches a member only over TCP."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
+
+      - alert: PacelineUndecryptableGossip
+        expr: |
+          increase(paceline_gossip_faults_total{kind=~"malformed (packet|stream): UNDECRYPTABLE"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} keeps receiving gossip that none of its keys can decrypt."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineundecryptablegossip
+
+      - alert: PacelineBroadcastBacklog
+        expr: paceline_gossip_queued > 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has {{ $value }} broadcasts in its queue for {{ $labels.queue }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
+
+  - name: paceline-catalog
+    rules:
+      - alert: PacelineCatalogNotCurrent
+        expr: paceline_catalog_freshness{state!="current"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The catalog of {{ $labels.node }} is {{ $labels.state }}.
+          runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
+
+      - alert: PacelineDnsFailing
+        expr: |
+          sum by (job, instance, node) (rate(paceline_dns_errors_total{rcode="servfail"}[5m]))
+            / sum by (job, instance, node) (rate(paceline_dns_queries_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} answers {{ $value | humanizePercentage }} of DNS queries with SERVFAIL."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinednsfailing
+
+  - name: paceline-datacenters
+    rules:
+      - alert: PacelineDatacenterStale
+        expr: count by (job, datacenter) (paceline_wan_stale == 1)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Agents of {{ $labels.job }} without current data from {{ $labels.datacenter }}: {{ $value }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
+
+      - alert: PacelineDatacenterLinkProblem
+        expr: paceline_wan_problems > 0 or paceline_wan_datacenters_unknown == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has a problem with the links to other datacenters."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
+
+  - name: paceline-consul
+    rules:
+      - alert: PacelineConsulNotRegistered
+        expr: paceline_consul_registered == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} cannot register all of its services in Consul."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineconsulnotregistered
+
+      - alert: PacelineConsulStale
+        expr: paceline_consul_staleness_seconds > 120
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} answers with data from Consul that is {{ $value | humanizeDuration }} old."
+          runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
+
+  - name: paceline-kubernetes
+    rules:
+      - alert: PacelinePodsStale
+        expr: paceline_kubernetes_staleness_seconds > 120
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} lost the Kubernetes API server {{ $value | humanizeDuration }} ago."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinepodsstale
+
+      - alert: PacelinePodsNotRegistered
+        expr: paceline_kubernetes_pods{state=~"invalid|refused"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Annotated pods on {{ $labels.node }} that are {{ $labels.state }}: {{ $value }}."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinepodsnotregistered

@@ -57,7 +57,8 @@ final class IncompleteServices {
       add(
           cause,
           Stream.of(tag.split(",")).filter(Names::isValid),
-          Cause.INCOMPLETE.unknown("the imports of " + member + " are incomplete"));
+          Cause.INCOMPLETE.unknown(
+              member + " cannot read the source of some instances (pods or mDNS)"));
     }
   }
 

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each agent registers the pods of its own node, so gossip hides them when the node fails. But
  * pods outlive their agent: it is replaced, is killed, cannot start or loses the API server. One
  * rule covers all of these (ADR 131). An agent says in a tag which nodes it serves. While no agent
- * serves a node, another one {@linkplain Agents stands in}, and offers the node's pods for as long
- * as {@linkplain Kubelet its kubelet runs}. An agent keeps the instances that it has until the
+ * serves a node, another one {@linkplain NodeAgents stands in}, and offers the node's pods for as
+ * long as {@linkplain Kubelet its kubelet runs}. An agent keeps the instances that it has until the
  * responsible agent serves their node, and marks their services as incomplete while it cannot keep
  * them current.
  *
@@ -176,7 +176,7 @@ public final class KubernetesPods implements AutoCloseable {
     if (to == null) {
       return;
     }
-    Agents agents = new Agents(cluster, to.member().members());
+    NodeAgents agents = new NodeAgents(cluster, to.member().members());
     assignStandIns(to.member(), agents);
     boolean joined = to.joined().isDone();
     boolean current = own.isCurrent();
@@ -212,7 +212,7 @@ public final class KubernetesPods implements AutoCloseable {
       incomplete.addAll(storedServices);
       incomplete.addAll(services(to.reconciler().instances()));
     }
-    announce(to.member(), Agents.tag(cluster, own.name, served), incomplete);
+    announce(to.member(), NodeAgents.tag(cluster, own.name, served), incomplete);
 
     hasServed = hasServed || serving;
     probeKubeletOnce();
@@ -222,7 +222,7 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /** Begins to stand in for the nodes that are assigned to this agent, and ends it for others. */
-  private void assignStandIns(GossipNode member, Agents agents) {
+  private void assignStandIns(GossipNode member, NodeAgents agents) {
     List<String> assigned = agents.assignedTo(own.name);
     for (StandIn standIn : standIns.values()) {
       String node = standIn.node.name;
@@ -252,7 +252,7 @@ public final class KubernetesPods implements AutoCloseable {
    * Returns whether another agent serves the node. Its instances may arrive after its tag, so they
    * are compared too, unless this agent's own list is outdated.
    */
-  private boolean isTakenOver(FollowedNode node, GossipNode member, Agents agents) {
+  private boolean isTakenOver(FollowedNode node, GossipNode member, NodeAgents agents) {
     return agents.isHandedOver(node.name, own.name)
         && (!node.isCurrent()
             || node.services().stream()
@@ -290,7 +290,7 @@ public final class KubernetesPods implements AutoCloseable {
     while (true) {
       try {
         Futures.logFailure(member.setIncompleteServices("kubernetes", Set.copyOf(services)));
-        Futures.logFailure(member.setReservedTag(Agents.TAG, newTag));
+        Futures.logFailure(member.setReservedTag(NodeAgents.TAG, newTag));
         break;
       } catch (IllegalArgumentException tooMany) {
         if (services.isEmpty()) {

@@ -50,7 +50,7 @@ public record PodsConfig(
 
   /** Identifies the Kubernetes cluster by its authority, because gossip may span several. */
   String cluster() throws IOException {
-    return Agents.digest(Files.readString(account.resolve("ca.crt")));
+    return NodeAgents.digest(Files.readString(account.resolve("ca.crt")));
   }
 
   boolean allows(String namespace, String service) {

@@ -108,6 +108,9 @@ class HelmChartTest {
 
   @Test
   void the_prometheus_rule_has_the_alerts_of_the_project() throws Exception {
+    assertThat(Path.of(CHART, "files/alerts.yaml"))
+        .as("run deploy/helm/render")
+        .hasSameTextualContentAs(DEPLOY.resolve("monitoring/alerts.yaml"));
     assertThat(template("image=a,prometheusRule.enabled=true").output())
         .contains("kind: PrometheusRule", "alert: PacelineAgentDown");
   }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
  * whose pods it has registered and keeps current. Tags are small, so it has digests of their names.
  */
-final class Agents {
+final class NodeAgents {
   static final String TAG = "pl_pods";
 
   private record Agent(Member member, String node, String served) {
@@ -38,7 +38,7 @@ final class Agents {
   private final Map<String, Agent> serving = new HashMap<>();
   private final List<Agent> away = new ArrayList<>();
 
-  Agents(String cluster, List<Member> members) {
+  NodeAgents(String cluster, List<Member> members) {
     for (Member member : members) {
       String[] tag = member.tags().getOrDefault(TAG, "").split(":", -1);
       if (tag.length == 3
@@ -57,7 +57,8 @@ final class Agents {
   }
 
   static String tag(String cluster, String node, Collection<String> served) {
-    String digests = served.stream().map(Agents::digest).sorted().collect(Collectors.joining(","));
+    String digests =
+        served.stream().map(NodeAgents::digest).sorted().collect(Collectors.joining(","));
     return cluster + ":" + node + ":" + digests;
   }
 

@@ -12,19 +12,19 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class AgentsTest {
+class NodeAgentsTest {
   private static Member.Builder agent(String cluster, String node, String... served) {
     return Member.builder(node, new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946))
-        .tags(Map.of(Agents.TAG, Agents.tag(cluster, node, List.of(served))));
+        .tags(Map.of(NodeAgents.TAG, NodeAgents.tag(cluster, node, List.of(served))));
   }
 
-  private static Agents agents(Member.Builder... members) {
-    return new Agents("k", List.of(members).stream().map(Member.Builder::build).toList());
+  private static NodeAgents agents(Member.Builder... members) {
+    return new NodeAgents("k", List.of(members).stream().map(Member.Builder::build).toList());
   }
 
   @Test
   void an_agent_is_away_unless_it_is_alive_and_says_that_it_serves_its_node() {
-    Agents agents =
+    NodeAgents agents =
         agents(
             agent("k", "a", "a"),
             agent("k", "starting"),
@@ -37,7 +37,7 @@ class AgentsTest {
 
   @Test
   void agents_of_another_kubernetes_cluster_and_invalid_tags_are_ignored() {
-    Agents agents = agents(agent("k", "a", "a"), agent("other", "b"), agent("k", "../secrets"));
+    NodeAgents agents = agents(agent("k", "a", "a"), agent("other", "b"), agent("k", "../secrets"));
 
     assertThat(agents.assignedTo("a")).isEmpty();
   }
@@ -54,7 +54,7 @@ class AgentsTest {
     List<Member> members = new ArrayList<>();
     IntStream.range(0, 100).forEach(i -> members.add(agent("k", "lost-" + i).build()));
     IntStream.range(0, 200).forEach(i -> members.add(agent("k", "n" + i, "n" + i).build()));
-    Agents agents = new Agents("k", members);
+    NodeAgents agents = new NodeAgents("k", members);
 
     List<List<String>> shares =
         IntStream.range(0, 200).mapToObj(i -> agents.assignedTo("n" + i)).toList();
