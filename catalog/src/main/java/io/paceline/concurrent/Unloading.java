@@ -36,7 +36,7 @@ public final class Unloading {
     try {
       Class.forName("io.netty.util.internal.PlatformDependent");
     } catch (ClassNotFoundException e) {
-      LOG.debug("could not initialize Netty; it is not needed without gossip, DNS and checks", e);
+      LOG.debug("could not initialize Netty; the part that needs it reports that", e);
     } finally {
       System.clearProperty(NETTY_JFR);
     }

@@ -1,10 +1,9 @@
 package io.paceline.consul;
 
 import com.google.gson.JsonElement;
-import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ConsulException;
@@ -20,12 +19,12 @@ import java.util.List;
 final class ConsulServer implements AutoCloseable {
   private final ConsulProcess process;
   private final ConsulAddress address;
-  private final HttpTransport transport;
+  private final ServerGroup servers;
 
   private ConsulServer(ConsulProcess process) {
     this.process = process;
     this.address = ConsulAddress.parse(process.http());
-    this.transport = new HttpTransport(ConsulConfig.of(process.http()));
+    this.servers = ServerGroup.of(ConsulConfig.of(process.http()));
   }
 
   /** Started, with a leader, and able to answer; with further options of its command line. */
@@ -72,11 +71,7 @@ final class ConsulServer implements AutoCloseable {
   }
 
   ConsulResponse send(ConsulRequest request) throws ConsulException {
-    ConsulResponse response = transport.execute(address, request, new Cancellation());
-    if (!response.isSuccess()) {
-      throw new ConsulException(response.failure(), response.status() + " " + response.reason());
-    }
-    return response;
+    return servers.call(request);
   }
 
   /**
@@ -122,7 +117,7 @@ final class ConsulServer implements AutoCloseable {
 
   @Override
   public void close() {
-    transport.close();
+    servers.close();
     process.close();
   }
 }

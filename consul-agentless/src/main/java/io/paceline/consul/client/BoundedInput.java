@@ -6,12 +6,12 @@ import java.io.InputStream;
 /**
  * A response body that fails with {@link BodyTooLargeException} beyond a limit. Not thread-safe.
  */
-public final class BoundedInput extends InputStream {
+final class BoundedInput extends InputStream {
   private final InputStream body;
   private final long bytesMax;
   private long bytes;
 
-  public BoundedInput(InputStream body, long bytesMax) {
+  BoundedInput(InputStream body, long bytesMax) {
     this.body = body;
     this.bytesMax = bytesMax;
   }

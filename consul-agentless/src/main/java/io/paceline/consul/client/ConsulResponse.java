@@ -97,14 +97,6 @@ public final class ConsulResponse {
     }
   }
 
-  /** Buffers a response. The limit counts decompressed bytes. */
-  public static ResponseReader<ConsulResponse> reader(int bytesMax) {
-    return (status, headers, body) -> {
-      byte[] bytes = new BoundedInput(body, bytesMax).readAllBytes();
-      return new ConsulResponse(status, new String(bytes, UTF_8), Headers.parse(headers::get));
-    };
-  }
-
   public boolean isSuccess() {
     return status == 200;
   }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; only {@link #close} blocks.
  */
-public final class HttpTransport implements ConsulTransport {
+public final class HttpTransport implements AutoCloseable {
   /** Longer than the time between renewals of a session, and shorter than a server's 120 s. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
@@ -97,7 +97,7 @@ public final class HttpTransport implements ConsulTransport {
   }
 
   /** Sends a request whose response is read while it arrives. */
-  public StreamedResponse open(ConsulAddress server, WireRequest request) {
+  StreamedResponse open(ConsulAddress server, WireRequest request) {
     StreamedResponse response = new StreamedResponse(this, server, request);
     start(response.exchange());
     return response;
@@ -141,30 +141,6 @@ public final class HttpTransport implements ConsulTransport {
             new Route(exchange.server, exchange.request.pool()),
             route -> new ConnectionPool(config, dialer, idleMax, () -> pools.remove(route)))
         .send(exchange);
-  }
-
-  @Override
-  public ConsulResponse execute(
-      ConsulAddress server, ConsulRequest request, Cancellation cancellation)
-      throws ConsulException {
-    CompletableFuture<ConsulResponse> response = fetch(server, request);
-    cancellation.onCancel(() -> response.cancel(false));
-    try {
-      return response.join();
-    } catch (java.util.concurrent.CancellationException e) {
-      throw new ConsulException(Kind.CANCELLED, "closed while waiting for " + server);
-    } catch (java.util.concurrent.CompletionException e) {
-      throw (ConsulException) requireNonNull(e.getCause());
-    }
-  }
-
-  @Override
-  public <T> T stream(
-      ConsulAddress server, WireRequest wanted, Cancellation cancellation, ResponseReader<T> reader)
-      throws ConsulException {
-    StreamedResponse response = open(server, wanted);
-    cancellation.onCancel(response::close);
-    return response.read(reader);
   }
 
   /** Fails the requests in progress, closes all connections, and waits for the thread's end. */

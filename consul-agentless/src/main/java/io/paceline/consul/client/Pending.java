@@ -72,18 +72,27 @@ public final class Pending<T> {
 
   /** Runs the step for one item after the other, and stops at the first failure. */
   public static <A> Pending<Done> forEach(Iterable<A> items, Step<A, Pending<?>> step) {
-    return done().then(start -> forRemaining(items.iterator(), step));
+    Pending<Done> all = new Pending<>();
+    runRemaining(items.iterator(), step, all);
+    return all;
   }
 
-  private static <A> Pending<Done> forRemaining(Iterator<A> items, Step<A, Pending<?>> step)
-      throws ConsulException {
-    while (items.hasNext()) { // a loop, so that steps without a request do not deepen the stack
-      Pending<?> current = step.apply(items.next());
+  /** It loops and does not nest chains, so a long list cannot overflow the stack. */
+  private static <A> void runRemaining(
+      Iterator<A> items, Step<A, Pending<?>> step, Pending<Done> all) {
+    while (all.isOpen() && items.hasNext()) {
+      A item = items.next();
+      Pending<Done> current = done().then(start -> step.apply(item).map(result -> Done.DONE));
       if (current.value == null) {
-        return current.then(result -> forRemaining(items, step));
+        all.onCancel(current::cancel);
+        current.onResult(result -> runRemaining(items, step, all), all::fail);
+        if (all.cancelled) { // by the step itself
+          current.cancel();
+        }
+        return;
       }
     }
-    return done();
+    all.complete(Done.DONE);
   }
 
   /** Sets the result, unless there is one already or this is cancelled. */

@@ -38,7 +38,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The client behind {@code ConsulServers}. A request goes to a random server that has not failed
  * recently, and fails over to the next if that may help. Retrying after all have failed is up to
- * the caller. Thread-safe; requests block.
+ * the caller.
+ *
+ * <p>It reads the time and sends its requests through its {@link ConsulDriver}, on whose thread the
+ * engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
  */
 public final class ServerGroup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
@@ -49,7 +52,7 @@ public final class ServerGroup implements AutoCloseable {
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
   private final ConsulConfig config;
-  private final @Nullable ConsulTransport transport;
+  private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
   private final ConsulDriver driver;
 
   private final AtomicBoolean outage = new AtomicBoolean();
@@ -65,11 +68,9 @@ public final class ServerGroup implements AutoCloseable {
   /** Fields that this cluster's servers do not know; left out from then on. */
   private final Set<String> unknownFields = new TreeSet<>();
 
+  /** Creates a client with a thread of its own. Closing it closes the transport. */
   public ServerGroup(
-      ConsulConfig config,
-      ConsulTransport transport,
-      LongSupplier nanoTime,
-      RandomGenerator random) {
+      ConsulConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
     this(config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
@@ -78,8 +79,7 @@ public final class ServerGroup implements AutoCloseable {
     this(config, null, driver);
   }
 
-  private ServerGroup(
-      ConsulConfig config, @Nullable ConsulTransport transport, ConsulDriver driver) {
+  private ServerGroup(ConsulConfig config, @Nullable HttpTransport transport, ConsulDriver driver) {
     this.config = config;
     this.transport = transport;
     this.driver = driver;
@@ -119,44 +119,9 @@ public final class ServerGroup implements AutoCloseable {
     return defaultAclPolicy;
   }
 
-  /**
-   * Tries the servers in turn until one succeeds.
-   *
-   * @throws ConsulException the last server's error, if none succeeds
-   */
+  /** Like {@link #send}, but blocks. Never call it on the driver's thread. */
   public ConsulResponse call(ConsulRequest request) throws ConsulException {
-    return call(request, new Cancellation());
-  }
-
-  public ConsulResponse call(ConsulRequest request, Cancellation cancellation)
-      throws ConsulException {
-    ConsulException failure = null;
-    for (ConsulAddress server : order(null)) {
-      try {
-        return at(server, request, cancellation);
-      } catch (ConsulException e) {
-        if (!mayWorkElsewhere(e)) {
-          throw e;
-        }
-        log.debug("{} at {} failed: {}", request, server, e.getMessage());
-        failure = e;
-      }
-    }
-    throw failure == null
-        ? new ConsulException(Kind.UNREACHABLE, "no Consul server is available")
-        : failure;
-  }
-
-  /** Sends to this server only. Throws if the status is not 200. */
-  public ConsulResponse at(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
-      throws ConsulException {
-    requests.increment();
-    try {
-      return accept(
-          server, request, requireNonNull(transport).execute(server, request, cancellation));
-    } catch (ConsulException e) {
-      throw noted(server, request, e);
-    }
+    return await(() -> send(request));
   }
 
   /**
@@ -280,27 +245,29 @@ public final class ServerGroup implements AutoCloseable {
     return () -> recoveryListeners.remove(listener);
   }
 
-  /** Sends to this server only. The reader gets the response, whatever its status. */
+  /**
+   * Sends a forwarded request to this server only, and blocks while the reader reads the response,
+   * whatever its status.
+   *
+   * @param unwanted aborts the request when it completes
+   */
   public <T> T stream(
       ConsulAddress server,
       WireRequest request,
-      Cancellation cancellation,
+      CompletableFuture<?> unwanted,
       ResponseReader<T> reader)
       throws ConsulException {
     requests.increment();
-    AtomicBoolean responded = new AtomicBoolean();
+    StreamedResponse response = requireNonNull(transport).open(server, request);
+    unwanted.whenComplete((value, failure) -> response.close());
     try {
-      return requireNonNull(transport).stream(
-          server,
-          request,
-          cancellation,
+      return response.read(
           (status, headers, body) -> {
-            responded.set(true);
             onSuccess(server);
             return reader.read(status, headers, body);
           });
     } catch (ConsulException e) {
-      if (!responded.get() && isServersFault(e)) { // a later failure may be the reader's
+      if (!response.hasHead() && isServersFault(e)) { // a later failure may be the reader's
         onFailure(server, e);
       }
       throw e;

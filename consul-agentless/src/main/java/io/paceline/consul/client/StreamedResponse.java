@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the headers, and then to each wait for more of the body. The socket is not read while the reader
  * is behind. Thread-safe.
  */
-public final class StreamedResponse implements AutoCloseable {
+final class StreamedResponse implements AutoCloseable {
   private static final int BUFFERED_BYTES_MAX = 64 << 10;
   private static final List<String> HOP_HEADERS =
       List.of(
@@ -57,7 +57,7 @@ public final class StreamedResponse implements AutoCloseable {
    *
    * @throws ConsulException if there is no complete response, or the reader fails
    */
-  public <T> T read(ResponseReader<T> reader) throws ConsulException {
+  <T> T read(ResponseReader<T> reader) throws ConsulException {
     try {
       HttpResponse response = awaitHead();
       Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -77,7 +77,7 @@ public final class StreamedResponse implements AutoCloseable {
   }
 
   /** Returns whether the server has sent the status and the headers. */
-  public synchronized boolean hasHead() {
+  synchronized boolean hasHead() {
     return head != null;
   }
 

@@ -2,7 +2,6 @@ package io.paceline.consul.proxy;
 
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ResponseReader;
 import io.paceline.consul.client.ServerGroup;
@@ -109,16 +108,14 @@ public final class ConsulProxy implements AutoCloseable {
 
     @Override
     public void run() {
-      Cancellation cancellation = new Cancellation();
-      result.whenComplete((value, failure) -> cancellation.cancel());
       try {
-        result.complete(failOver(cancellation));
+        result.complete(failOver());
       } catch (ConsulException | RuntimeException | Error e) {
         result.completeExceptionally(e);
       }
     }
 
-    private T failOver(Cancellation cancellation) throws ConsulException {
+    private T failOver() throws ConsulException {
       WireRequest wire = request.toWire(servers.config());
       Iterator<ConsulAddress> remaining = servers.order(null).iterator();
       ResponseReader<T> relay =
@@ -132,7 +129,7 @@ public final class ConsulProxy implements AutoCloseable {
           };
       while (true) {
         try {
-          return servers.stream(remaining.next(), wire, cancellation, relay);
+          return servers.stream(remaining.next(), wire, result, relay);
         } catch (ConsulException e) {
           if (!remaining.hasNext() || !mayRetry(e)) {
             throw e;

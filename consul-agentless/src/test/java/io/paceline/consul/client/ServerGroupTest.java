@@ -3,9 +3,11 @@ package io.paceline.consul.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.paceline.consul.ManualClock;
+import io.paceline.concurrent.Futures;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -14,8 +16,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** Which server is asked, and which next. */
@@ -23,38 +27,38 @@ final class ServerGroupTest {
   private static final ConsulRequest READ =
       ConsulRequest.get(Duration.ofSeconds(1), "status", "leader");
 
-  private final ManualClock clock = new ManualClock();
-  private final Map<String, Integer> statuses = new LinkedHashMap<>();
-  private final List<String> asked = new ArrayList<>();
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
 
   /** Each host answers with its status; 0 stands for no answer at all. */
-  private final ConsulTransport transport =
-      new BufferedTransport() {
-        @Override
-        public ConsulResponse execute(
-            ConsulAddress server, ConsulRequest request, Cancellation cancellation)
-            throws ConsulException {
-          asked.add(server.host());
-          int status = statuses.getOrDefault(server.host(), 200);
-          if (status == 0) {
-            throw new ConsulException(Kind.UNREACHABLE, server + ": refused");
-          }
-          return new ConsulResponse(status, server.host(), ConsulResponse.Headers.NONE);
-        }
+  private final Map<String, Integer> statuses = new LinkedHashMap<>();
 
-        @Override
-        public void close() {}
-      };
-
+  private final List<String> asked = new ArrayList<>();
   private final ServerGroup servers = servers(1);
 
   private ServerGroup servers(long seed) {
-    return new ServerGroup(
-        ConsulConfig.of("a", "b", "c"), transport, clock, new SplittableRandom(seed));
+    VirtualDriver driver = new VirtualDriver(consul, ConsulConfig.of("a", "b", "c"), seed);
+    driver.script =
+        (server, request) -> {
+          asked.add(server.host());
+          return Optional.of(statuses.getOrDefault(server.host(), 200))
+              .filter(status -> status != 0) // the model has no such host
+              .map(status -> VirtualDriver.error(status, server.host()));
+        };
+    return driver.servers();
+  }
+
+  private ConsulResponse call(ServerGroup client) throws ConsulException {
+    CompletableFuture<ConsulResponse> response = client.submit(() -> client.send(READ));
+    assertThat(consul.time().runUntil(response::isDone, Duration.ofSeconds(5))).isTrue();
+    try {
+      return response.join();
+    } catch (CompletionException e) {
+      throw (ConsulException) Futures.unwrap(e);
+    }
   }
 
   private Kind failure() {
-    return catchThrowableOfType(ConsulException.class, () -> servers.call(READ)).kind();
+    return catchThrowableOfType(ConsulException.class, () -> call(servers)).kind();
   }
 
   @Test
@@ -62,7 +66,7 @@ final class ServerGroupTest {
     Set<String> first = new HashSet<>();
     for (int seed = 0; seed < 50; seed++) {
       asked.clear();
-      servers(seed).call(READ);
+      call(servers(seed));
       first.add(asked.get(0));
     }
     assertThat(first).containsExactlyInAnyOrder("a", "b", "c");
@@ -72,9 +76,9 @@ final class ServerGroupTest {
   void next_server_is_asked_while_that_may_help() throws ConsulException {
     statuses.put("a", 0);
     statuses.put("b", 500);
-    assertThat(servers.call(READ).body()).isEqualTo("c");
+    assertThat(call(servers).body()).isEqualTo("c");
     statuses.put("b", 307); // no Consul says that: something is in its place
-    assertThat(servers.call(READ).body()).isEqualTo("c");
+    assertThat(call(servers).body()).isEqualTo("c");
     statuses.put("c", 429);
     asked.clear();
     failure();
@@ -106,14 +110,14 @@ final class ServerGroupTest {
   void server_that_failed_is_left_alone_and_tried_again_later() throws ConsulException {
     statuses.put("a", 0);
     for (int i = 0; i < 20; i++) {
-      servers.call(READ);
+      call(servers);
     }
     assertThat(asked.stream().filter("a"::equals).count()).isEqualTo(1);
     statuses.clear();
-    clock.advance(Duration.ofSeconds(6));
+    consul.time().runFor(Duration.ofSeconds(6));
     asked.clear();
     for (int i = 0; i < 20; i++) {
-      servers.call(READ);
+      call(servers);
     }
     assertThat(asked).contains("a");
   }
@@ -135,7 +139,7 @@ final class ServerGroupTest {
     assertThat(failure()).isEqualTo(Kind.UNREACHABLE);
     assertThat(asked).hasSize(1);
     statuses.clear();
-    assertThat(servers.call(READ).isSuccess()).isTrue();
+    assertThat(call(servers).isSuccess()).isTrue();
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -47,6 +48,10 @@ public final class VirtualDriver implements ConsulDriver {
 
   /** Returns a response for a request that the servers then never see. */
   public Function<ConsulRequest, Optional<ConsulResponse>> refusal = request -> Optional.empty();
+
+  /** Like {@link #refusal}, for a test that tells the servers apart. By default it asks that. */
+  public BiFunction<ConsulAddress, ConsulRequest, Optional<ConsulResponse>> script =
+      (server, request) -> refusal.apply(request);
 
   /** Changes each response on its way back. */
   public UnaryOperator<ConsulResponse> answer = response -> response;
@@ -205,7 +210,7 @@ public final class VirtualDriver implements ConsulDriver {
       calls.add(this);
       result.onCancel(this::disconnect);
       consul.time().after(request.deadline(), () -> fail("timed out"));
-      Optional<ConsulResponse> scripted = refusal.apply(request);
+      Optional<ConsulResponse> scripted = script.apply(address, request);
       overTheLink(() -> scripted.ifPresentOrElse(this::complete, this::arrive));
     }
 

@@ -3,13 +3,17 @@ package io.paceline.consul.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
+import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
 import io.paceline.testing.Promise;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,16 +23,23 @@ final class AclAuthorizerTest {
   private static final Permission WEB = new Permission("service", "web", "write");
 
   private final ManualClock clock = new ManualClock();
-  private final FakeConsul consul = new FakeConsul(clock);
-  private final AclAuthorizer authorizer = new AclAuthorizer(consul.servers(1));
+  private final ScriptedServer consul = new ScriptedServer(ScriptedServer.always(500, ""));
+  private final ConsulConfig config = ConsulConfig.of(consul.address().toString());
+  private final ServerGroup servers =
+      new ServerGroup(config, new HttpTransport(config), clock, new Random(1));
+  private final AclAuthorizer authorizer = new AclAuthorizer(servers);
+
+  AclAuthorizerTest() throws IOException {}
 
   @AfterEach
-  void close() {
+  void close() throws IOException {
     authorizer.close();
+    servers.close();
+    consul.close();
   }
 
   private void respond(int status, String body) {
-    consul.refusal = request -> Optional.of(FakeConsul.error(status, body));
+    consul.script(ScriptedServer.always(status, body));
   }
 
   private boolean allows(String token) {
@@ -52,10 +63,10 @@ final class AclAuthorizerTest {
   void outage_extends_earlier_decisions_and_makes_no_new_ones() {
     respond(200, "[{\"Allow\":true}]");
     assertThat(allows("a")).isTrue();
-    consul.down = true;
+    consul.script((request, out) -> false);
     clock.advance(Duration.ofHours(1));
     assertThat(allows("a")).isTrue();
-    assertThatThrownBy(() -> allows("b")).hasMessageContaining("connection refused");
+    assertThatThrownBy(() -> allows("b")).hasMessageContaining("connection closed");
   }
 
   @Test
@@ -65,8 +76,8 @@ final class AclAuthorizerTest {
     respond(403, "ACL not found");
     clock.advance(Duration.ofSeconds(30));
     assertThatThrownBy(() -> allows("a")).hasMessageContaining("ACL not found");
-    consul.down = true;
-    assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection refused");
+    consul.script((request, out) -> false);
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection closed");
   }
 
   @Test
