@@ -215,6 +215,7 @@ public final class Registration implements AutoCloseable {
   private void onRecovery() {
     long soon = spread(SPREAD_MAX_NANOS);
     tasks.forEach(task -> task.dueNoLaterThan(soon));
+    session.retryWithin(soon);
     content.retryAt(servers.nanoTime() + soon);
     scheduleRound();
   }

@@ -35,6 +35,7 @@ final class Session {
 
   private @Nullable String id;
   private long renewedAt;
+  private boolean failing;
   private Pending<?> renewal = Pending.done();
 
   /** The listener is called when a renewal shows that Consul has ended the session. */
@@ -71,6 +72,13 @@ final class Session {
     return held == null
         ? Pending.done()
         : servers.send(put("{}", "session", "destroy", held)).thenRun(() -> {});
+  }
+
+  /** Ends the backoff of a failed renewal: readers distrust the node if its session has ended. */
+  void retryWithin(long nanos) {
+    if (failing && nextRenewal.isSet()) {
+      nextRenewal.setNoLaterThan(nanos);
+    }
   }
 
   /** Stops renewing the session. */
@@ -146,6 +154,7 @@ final class Session {
   /** Consul ends a session after twice its TTL, so three renewals in a row may fail. */
   private void onRenewed() {
     backoff.reset();
+    failing = false;
     renewedAt = servers.nanoTime();
     long interval = ttlNanos * 2 / 5;
     nextRenewal.set(interval - interval / 10 + servers.random().nextLong(interval / 5 + 1));
@@ -157,6 +166,7 @@ final class Session {
    */
   private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
+    failing = true;
     boolean patient = servers.nanoTime() - renewedAt > 2 * ttlNanos;
     long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
     nextRenewal.set(patient ? servers.random().nextLong(ttlNanos + 1) : retry);

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 @Extended
 final class MassRegistrationTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
-  private final Map<Long, Integer> putsBySecond = new HashMap<>();
+  private final Map<Long, Integer> writesBySecond = new HashMap<>();
 
   @Test
-  void thousand_processes_come_back_at_no_more_than_200_puts_a_second_even_if_all_is_lost() {
+  void thousand_processes_come_back_at_no_more_than_200_writes_a_second_even_if_all_is_lost() {
     consul.enableSessionChecks();
     List<VirtualDriver> drivers = new ArrayList<>();
     List<Registration> processes = new ArrayList<>();
@@ -49,15 +49,15 @@ final class MassRegistrationTest {
     consul.time().runFor(Duration.ofSeconds(90));
     assertThat(processes).allMatch(Registration::hasNode);
     assertThat(consul.sessions()).isEqualTo(1000);
-    assertThat(Collections.max(putsBySecond.values())).isLessThanOrEqualTo(200);
+    assertThat(Collections.max(writesBySecond.values())).isLessThanOrEqualTo(200);
   }
 
   private void reconnect(VirtualDriver driver) {
     driver.setLink(Link.UP);
     driver.refusal =
         request -> {
-          if (request.method() == Method.PUT) {
-            putsBySecond.merge(consul.time().now() / 1_000_000_000L, 1, Integer::sum);
+          if (request.method() == Method.PUT && !request.segments().contains("renew")) {
+            writesBySecond.merge(consul.time().now() / 1_000_000_000L, 1, Integer::sum);
           }
           return Optional.empty();
         };

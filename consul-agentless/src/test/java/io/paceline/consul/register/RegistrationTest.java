@@ -690,6 +690,20 @@ final class RegistrationTest {
   }
 
   @Test
+  void on_an_older_server_a_session_that_ended_during_a_cut_is_replaced_when_the_cut_ends() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    driver.setLink(Link.REFUSED);
+    run(Duration.ofMinutes(3));
+    assertThat(consul.sessions()).isZero();
+
+    driver.setLink(Link.UP);
+    driver.servers().send(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
+    run(Duration.ofMillis(200));
+    assertThat(consul.sessions()).isEqualTo(1);
+  }
+
+  @Test
   void idle_registration_sends_at_most_12_requests_a_minute_and_no_consistent_read() {
     want(service("a"));
     run(Duration.ofSeconds(5));
