@@ -125,6 +125,24 @@ class AgentConsulInteropTest {
   }
 
   @Test
+  void agent_whose_seed_is_gone_answers_for_consul() throws Exception {
+    consul.put(
+        "/v1/catalog/register",
+        "{\"Node\":\"brief\",\"Address\":\"10.9.9.8\",\"Service\":{\"Service\":\"brief\"}}");
+    try (Agent agent = Agents.start("orphan", "--join 127.0.0.1:1 --consul " + consul.http())) {
+      awaitTrue(() -> get(agent, "/readyz").startsWith("ready, but stale"));
+      awaitTrue(() -> get(agent, "/v1/catalog/services").contains("\"brief\""));
+      assertThat(get(agent, "/v1/status/leader")).contains("127.0.0.1");
+
+      consul.put("/v1/catalog/deregister", "{\"Node\":\"brief\"}");
+
+      awaitTrue(() -> curl(agent, "brief?passing").equals("[]"));
+      assertThat(dig(agent, "+comments", "brief.service.consul", "A")).contains("NXDOMAIN");
+      assertThat(dig(agent, "+comments", "of-gossip.service.consul", "A")).contains("SERVFAIL");
+    }
+  }
+
+  @Test
   @Promise("C1")
   void member_without_a_token_adds_an_instance_only_to_a_service_that_is_merged() throws Exception {
     consul.put(
