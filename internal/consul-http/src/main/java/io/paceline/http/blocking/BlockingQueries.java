@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * but here it comes from another agent and says nothing about what the client has seen.
  *
  * <p>A held query fails as soon as its read would fail, for example when its service becomes
- * unknown. It stays held if the same content merely becomes stale.
+ * unknown. It also returns when the same content becomes stale or current, because its client would
+ * otherwise believe the former mark until the wait is over.
  */
 public final class BlockingQueries {
   /** Marks a response from data that is not current. It states its age, so it is not cached. */

@@ -9,15 +9,15 @@ import java.util.Map;
 
 /**
  * Gives each read its own {@code X-Consul-Index}, which grows when the content of the response
- * changes (ADR 31). A read that was evicted gets a new index, which costs its client one identical
- * response. Thread-safe.
+ * changes, or when it becomes stale or current again (ADR 31). A read that was evicted gets a new
+ * index, which costs its client one identical response. Thread-safe.
  */
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
   private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20); // 10,000 reads
 
-  private record Indexed(String contentHash, long index) {}
+  private record Indexed(String contentHash, boolean isStale, long index) {}
 
   /**
    * Strictly LRU. A full Caffeine cache may reject a new read in favor of once popular ones, and
@@ -33,14 +33,18 @@ public final class QueryIndexes {
 
   /** The response with its index. */
   HttpReply indexed(HttpCall call, HttpReply reply) {
-    return reply.withHeader(HEADER, Long.toString(index(call, ContentHash.of(reply.body()))));
+    boolean isStale = reply.headers().containsKey(BlockingQueries.STALE_HEADER);
+    long index = index(call, ContentHash.of(reply.body()), isStale);
+    return reply.withHeader(HEADER, Long.toString(index));
   }
 
-  private synchronized long index(HttpCall call, String contentHash) {
+  private synchronized long index(HttpCall call, String contentHash, boolean isStale) {
     QueryKey key = QueryKey.of(call);
     Indexed indexed = known.get(key);
-    if (indexed == null || !indexed.contentHash().equals(contentHash)) {
-      indexed = new Indexed(contentHash, ++last);
+    if (indexed == null
+        || !indexed.contentHash().equals(contentHash)
+        || indexed.isStale() != isStale) {
+      indexed = new Indexed(contentHash, isStale, ++last);
       remember(key, indexed);
     }
     return indexed.index();

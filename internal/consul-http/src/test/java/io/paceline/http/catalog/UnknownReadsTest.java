@@ -133,15 +133,28 @@ class UnknownReadsTest {
     CompletableFuture<HttpReply> known = hold("health/service/web?stale");
     CompletableFuture<HttpReply> consistent = hold("health/service/web?consistent");
     CompletableFuture<HttpReply> absent = hold("health/service/db?stale");
-    CompletableFuture<HttpReply> nodes = hold("catalog/nodes?stale");
 
     catalog.freshness(STALE);
+    assertThat(known.join().status()).isEqualTo(200);
     assertFails(consistent.join(), STALE);
     assertFails(absent.join(), STALE);
+    CompletableFuture<HttpReply> nodes = hold("catalog/nodes?stale");
+    CompletableFuture<HttpReply> stale = hold("health/service/web?stale");
     catalog.freshness(UNKNOWN);
     assertFails(nodes.join(), UNKNOWN);
     catalog.instance(ServiceInstance.builder("web").node("n1").port(81).build());
-    assertThat(known.join().body().utf8()).contains("\"Port\":81");
+    assertThat(stale.join().body().utf8()).contains("\"Port\":81");
+  }
+
+  @Test
+  void held_query_returns_when_its_content_becomes_stale_and_when_it_is_current_again() {
+    CompletableFuture<HttpReply> current = hold("health/service/web?stale");
+    catalog.freshness(STALE);
+    assertThat(current.join().headers()).containsKey("X-Paceline-Stale");
+
+    CompletableFuture<HttpReply> stale = hold("health/service/web?stale");
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(stale.join().headers()).doesNotContainKey("X-Paceline-Stale");
   }
 
   @ParameterizedTest
