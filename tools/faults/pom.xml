@@ -11,7 +11,7 @@
 
   <artifactId>faults</artifactId>
   <name>Paceline fault injection</name>
-  <description>Runs all features at once under random faults, and checks every answer against what really ran</description>
+  <description>Runs many features at once under random faults, and checks every answer against what really ran</description>
 
   <properties>
     <module.name>io.paceline.faults</module.name>
@@ -34,6 +34,11 @@
     <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>simulator</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -1,214 +1,310 @@
 package io.paceline.faults;
 
+import static io.paceline.faults.Claim.APPLICATIONS;
+import static io.paceline.faults.Claim.CERTIFICATES;
+import static io.paceline.faults.Claim.CLOCK;
+import static io.paceline.faults.Claim.CONSUL_SERVERS;
+import static io.paceline.faults.Claim.DISK;
+import static io.paceline.faults.Claim.GOSSIP_KEYS;
+import static io.paceline.faults.Claim.LINK;
+import static io.paceline.faults.Claim.NETWORK;
+import static io.paceline.faults.Claim.PRINTER;
+import static io.paceline.faults.Claim.PROCESS;
+import static io.paceline.faults.Claim.WHOLE_POOL;
+import static io.paceline.faults.Target.ALL_BUT_THE_SEED;
+import static io.paceline.faults.Target.ANY_GATEWAY;
+import static io.paceline.faults.Target.ANY_MEMBER;
+import static io.paceline.faults.Target.ANY_MORTAL;
+import static io.paceline.faults.Target.ANY_MORTAL_AGENT;
+import static io.paceline.faults.Target.ANY_MOVABLE;
+import static io.paceline.faults.Target.BERLIN;
+import static io.paceline.faults.Target.BERLINS_AGENT;
+import static io.paceline.faults.Target.BERLINS_GATEWAYS;
+import static io.paceline.faults.Target.CONSUL;
+import static io.paceline.faults.Target.THE_DATACENTER;
+import static io.paceline.faults.Target.THE_EMBEDDED;
+import static io.paceline.faults.Target.THE_SEED;
+
 import io.paceline.faults.history.Fact.Outage;
-import io.paceline.faults.testbed.Applications;
+import io.paceline.faults.testbed.Applications.Withdrawal;
+import io.paceline.faults.testbed.Backbone;
 import io.paceline.faults.testbed.ConsulCluster;
 import io.paceline.faults.testbed.Machine;
 import io.paceline.faults.testbed.MemberHost;
 import io.paceline.faults.testbed.MemberHost.Role;
+import io.paceline.faults.testbed.Mode;
 import io.paceline.faults.testbed.Testbed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * What the nemesis does. Each fault ends by itself and leaves the system able to heal. The testbed
- * records the outages, so a new fault needs no change in the checker.
+ * What the nemesis does. Each fault has a target, a script, and the parts that it needs for itself.
+ * It ends by itself and leaves the system able to heal. The testbed records the outages, so a new
+ * fault needs no change in the checker.
  */
+@SuppressWarnings("ImmutableEnumChecker") // the scripts capture nothing, and the list is immutable
 enum Fault {
   /** SIGKILL, for shorter or longer than peers need to notice. */
-  KILL(Scope.DATACENTER, at -> at.mortal().machine().stopped("KILL", at.hold(0, 30))),
+  KILL(ANY_MORTAL, at -> at.machine().stopped("KILL", at.hold(0, 30)), PROCESS),
 
   /** SIGKILL of an embedded member, whose peers are calm and so can hide its instances at once. */
-  CRASH(Scope.DATACENTER, Fault::crash),
-  /** A graceful leave, and a later start. */
-  LEAVE(Scope.DATACENTER, at -> at.mortal().machine().stopped("TERM", at.hold(0, 10))),
+  CRASH(THE_EMBEDDED, at -> at.machine().stopped("KILL", at.hold(4, 8)), WHOLE_POOL),
 
-  /** An agent stops without a leave and starts at once, as for an upgrade. */
-  RESTART(Scope.DATACENTER, at -> at.member(Role.AGENT).machine().stopped("INT", at.hold(0, 0))),
+  /** A graceful leave, and a later start. */
+  LEAVE(ANY_MORTAL, at -> at.machine().stopped("TERM", at.hold(0, 10)), PROCESS),
+
+  /** An agent stops without a leave, as for an upgrade. One that is no seed announces that. */
+  RESTART(ANY_MORTAL_AGENT, at -> at.member().restarted(at.hold(0, 12)), PROCESS),
 
   /** The applications die with their member, which is down for longer than their TTL. */
-  REBOOT(Scope.DATACENTER, Fault::reboot),
+  REBOOT(
+      ANY_MORTAL,
+      at -> at.machine().stopped("KILL", crashAnd(at, at.hold(13, 20))),
+      PROCESS,
+      APPLICATIONS),
 
-  PAUSE(Scope.DATACENTER, at -> at.anyMember().machine().paused(at.hold(2, 20))),
+  PAUSE(ANY_MEMBER, at -> at.machine().paused(at.hold(2, 20)), PROCESS),
 
-  CUT(Scope.DATACENTER, at -> at.anyMember().machine().cutOff(at.hold(5, 30))),
+  /** All members but one leave. */
+  SCALE_DOWN(
+      ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "TERM", at.hold(10, 45)), PROCESS),
+
+  /** All members but one are killed. Their hosts stay up, and refuse connections. */
+  MAJORITY_KILLED(
+      ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "KILL", at.hold(35, 45)), PROCESS),
+
+  CUT(ANY_MEMBER, at -> at.machine().cutOff(at.hold(5, 30)), NETWORK),
+
+  /** A member can send, but receives nothing. */
+  DEAF(ANY_MEMBER, at -> at.machine().deaf(at.hold(5, 30)), NETWORK),
+
+  /** A member receives, but can send nothing. */
+  MUTE(ANY_MEMBER, at -> at.machine().mute(at.hold(5, 30)), NETWORK),
+
+  PACKET_LOSS(
+      ANY_MEMBER, at -> at.machine().lossy(at.between(5, 30) / 100.0, at.hold(15, 30)), NETWORK),
 
   /** A member starts while it can reach nothing. */
-  START_CUT_OFF(Scope.DATACENTER, Fault::startCutOff),
+  START_CUT_OFF(ANY_MORTAL, Fault::startCutOff, PROCESS, NETWORK),
 
-  NEW_ADDRESS(Scope.DATACENTER, at -> at.movable().machine().move()),
+  /** The address of a running member changes. */
+  NEW_ADDRESS(ANY_MOVABLE, Fault::newAddress, PROCESS, NETWORK),
 
-  FULL_DISK(Scope.DATACENTER, Fault::fullDisk),
+  /** A member is killed, and returns with another address. */
+  RETURN_ELSEWHERE(
+      ANY_MOVABLE, at -> at.machine().stopped("KILL", () -> newAddress(at)), PROCESS, NETWORK),
+
+  /** The time of day jumps by up to an hour in either direction, and later jumps back. */
+  CLOCK_JUMP(
+      ANY_MEMBER,
+      at -> at.machine().withWrongClock(at.between(-3_600, 3_600), at.hold(15, 30)),
+      CLOCK),
+
+  FULL_DISK(
+      ANY_MEMBER,
+      at -> at.machine().withFullDisk(crashAnd(at, at.hold(10, 15))),
+      DISK,
+      APPLICATIONS),
+
+  /** An agent gets services until it refuses them, which is more than its peers accept. */
+  FULL_CATALOG(BERLINS_AGENT, at -> at.member().withFullCatalog(at.hold(10, 20)), PROCESS, DISK),
 
   /** Applications crash while many other checks hang. */
-  HANGING_CHECKS(Scope.DATACENTER, Fault::hangingChecks),
+  HANGING_CHECKS(ANY_MEMBER, Fault::hangingChecks, APPLICATIONS),
+
+  /** The check of an instance fails, and later passes again. */
+  RECOVERY(ANY_MEMBER, at -> withdraw(at, Withdrawal.FAILING_CHECK), APPLICATIONS),
+
+  /** It needs the process too, because an agent forgets a drain when it restarts. */
+  DRAIN(ANY_MEMBER, at -> withdraw(at, Withdrawal.DRAIN), APPLICATIONS, PROCESS),
+
+  /** An instance loses the tag that its clients require, and later gets it back. */
+  NEW_TAG(ANY_MEMBER, at -> withdraw(at, Withdrawal.OTHER_TAG), APPLICATIONS),
+
+  /** An instance keeps its ID, and gets another port. */
+  NEW_PORT(ANY_MEMBER, Fault::newPort, APPLICATIONS),
 
   /** Names that never recur, as of preview environments. */
-  UNIQUE_NAMES(Scope.DATACENTER, Fault::uniqueNames),
+  UNIQUE_NAMES(THE_SEED, Fault::uniqueNames, APPLICATIONS),
 
-  ROTATE_KEY(Scope.DATACENTER, at -> at.pool().rotateKey()),
+  ROTATE_KEY(THE_DATACENTER, Fault::rotateKey, GOSSIP_KEYS),
 
   /** A gateway reaches its own datacenter, but not the other one. */
-  GATEWAY_FIREWALLED(Scope.DATACENTER, at -> at.gateway().machine().firewalled(at.hold(10, 30))),
+  GATEWAY_FIREWALLED(ANY_GATEWAY, at -> at.machine().firewalled(at.hold(10, 30)), NETWORK),
 
   /** Both gateways are killed; only the embedded member is left. */
-  GATEWAYS_LOST(Scope.BERLIN, Fault::gatewaysLost),
+  GATEWAYS_LOST(
+      BERLINS_GATEWAYS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
   /** All members leave, so that the datacenter says goodbye. Later it returns. */
-  DATACENTER_SHUT_DOWN(Scope.BERLIN, Fault::datacenterShutDown),
+  DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL, LINK),
 
   /** One agent unlinks the other datacenter, and later links it again. */
-  UNLINK(Scope.BERLIN, Fault::unlink),
+  UNLINK(BERLINS_AGENT, Fault::unlink, WHOLE_POOL, LINK),
 
   /** A second pool with the same name dials in, and stays while the real one is cut off. */
-  TWIN(Scope.BERLIN, Fault::twin),
+  TWIN(BERLINS_GATEWAYS, Fault::twin, PROCESS, NETWORK, LINK),
 
   /** The device that multicast DNS imports says goodbye, and announces another instance. */
-  NEW_PRINTER(Scope.BERLIN, Fault::newPrinter),
+  NEW_PRINTER(BERLIN, Fault::newPrinter, WHOLE_POOL, PRINTER),
 
-  WAN_CUT(Scope.SHARED, at -> at.testbed(Outage.WAN).wan().cut(at.hold(5, 30))),
+  WAN_CUT(THE_DATACENTER, at -> at.testbed().wan().cut(at.hold(5, 30)), LINK),
 
   ROTATE_CERTIFICATES(
-      Scope.SHARED, at -> at.testbed(Outage.WAN).certificates().rotate(at.hold(3, 5))),
+      THE_DATACENTER, at -> at.testbed().certificates().rotate(at.hold(3, 5)), CERTIFICATES),
 
-  CONSUL_LEADER_KILLED(Scope.SHARED, at -> killConsulServers(at, 1)),
+  CONSUL_LEADER_KILLED(CONSUL, at -> killConsulServers(at, 1), CONSUL_SERVERS),
 
   CONSUL_LEADER_PAUSED(
-      Scope.SHARED, at -> at.consul().disturb(servers -> servers.get(0).paused(at.hold(5, 25)))),
+      CONSUL,
+      at -> at.testbed().consul().disturb(servers -> servers.get(0).paused(at.hold(5, 25))),
+      CONSUL_SERVERS),
 
   CONSUL_LEADER_CUT_OFF(
-      Scope.SHARED, at -> at.consul().disturb(servers -> servers.get(0).cutOff(at.hold(5, 25)))),
+      CONSUL,
+      at -> at.testbed().consul().disturb(servers -> servers.get(0).cutOff(at.hold(5, 25))),
+      CONSUL_SERVERS),
 
   /** The last server still responds to stale reads. */
-  CONSUL_QUORUM_LOST(Scope.SHARED, at -> killConsulServers(at, 2)),
+  CONSUL_QUORUM_LOST(CONSUL, at -> killConsulServers(at, 2), CONSUL_SERVERS),
 
-  CONSUL_DOWN(Scope.SHARED, at -> killConsulServers(at, 3)),
+  CONSUL_DOWN(CONSUL, at -> killConsulServers(at, 3), CONSUL_SERVERS),
 
-  /** All servers start again without their data. */
-  CONSUL_DATA_LOST(Scope.SHARED, Fault::consulDataLost),
+  /** All servers start again without their data, which includes their keyring. */
+  CONSUL_DATA_LOST(CONSUL, Fault::consulDataLost, CONSUL_SERVERS, GOSSIP_KEYS),
 
   /** The members' token is deleted, and later created again. */
-  CONSUL_TOKEN_LOST(Scope.SHARED, Fault::consulTokenLost);
-
-  /** Which of the nemesis' threads may inject a fault. */
-  enum Scope {
-    /** That of either datacenter. */
-    DATACENTER,
-    BERLIN,
-    /** That of Consul and of the link between the datacenters. */
-    SHARED
-  }
+  CONSUL_TOKEN_LOST(CONSUL, Fault::consulTokenLost, CONSUL_SERVERS);
 
   interface Script {
     void run(Scene at) throws IOException;
   }
 
-  private static final int NAMES = 60;
+  /** If a member kept the 24 kB of each, its heap would grow by more than the checker allows. */
+  private static final int NAMES = 200;
 
-  final Scope scope;
-
-  @SuppressWarnings("ImmutableEnumChecker") // the scripts capture nothing
+  final Target target;
   final Script script;
+  private final List<Claim> claims;
 
-  Fault(Scope scope, Script script) {
-    this.scope = scope;
+  Fault(Target target, Script script, Claim... claims) {
+    this.target = target;
     this.script = script;
+    this.claims = List.of(claims);
   }
 
-  /** After the previous fault, the watches need some seconds to return. */
-  private static void crash(Scene at) throws IOException {
-    Machine machine = at.member(Role.EMBEDDED).machine();
-    at.hold(11, 11).run();
-    machine.stopped("KILL", at.hold(3, 8));
+  /** Returns the names of the parts that no other fault may use while it strikes these members. */
+  Stream<String> parts(String datacenter, List<Role> roles) {
+    return claims.stream().flatMap(claim -> claim.parts(datacenter, roles));
   }
 
-  private static void reboot(Scene at) throws IOException {
-    MemberHost member = at.mortal();
-    member.machine().stopped("KILL", crashAnd(member.applications(), at.hold(13, 20)));
+  boolean isPossible(String datacenter, Set<Mode> modes) {
+    boolean needsParis =
+        datacenter.equals(Testbed.PARIS)
+            || claims.contains(LINK)
+            || this == GATEWAY_FIREWALLED
+            || this == ROTATE_CERTIFICATES;
+    return !(needsParis && modes.contains(Mode.ONE_DATACENTER))
+        && !target.choices(datacenter, modes).isEmpty()
+        && switch (this) {
+          case CLOCK_JUMP -> modes.contains(Mode.FAKE_CLOCKS);
+          case ROTATE_KEY -> datacenter.equals(Testbed.PARIS) || !modes.contains(Mode.UNENCRYPTED);
+          case NEW_ADDRESS, RETURN_ELSEWHERE -> !modes.contains(Mode.STATIC_LINKS);
+          default -> true;
+        };
   }
 
   private static void startCutOff(Scene at) throws IOException {
-    Machine machine = at.mortal().machine();
-    machine.cutOff(
-        () -> {
-          machine.stopped("KILL", at.hold(0, 0));
-          at.hold(3, 8).run();
-        });
+    at.machine()
+        .cutOff(
+            () -> {
+              at.machine().stopped("KILL", () -> {});
+              at.hold(3, 8).run();
+            });
   }
 
-  private static void fullDisk(Scene at) throws IOException {
-    MemberHost member = at.anyMember();
-    member.machine().withFullDisk(crashAnd(member.applications(), at.hold(10, 15)));
+  private static void newAddress(Scene at) throws IOException {
+    at.machine().move();
+    at.hold(5, 10).run();
   }
 
   private static void hangingChecks(Scene at) throws IOException {
-    MemberHost member = at.anyMember();
-    member.withHangingChecks(
-        () -> {
-          at.hold(4, 4).run();
-          crashAnd(member.applications(), at.hold(12, 15)).run();
-        });
+    at.member()
+        .withHangingChecks(
+            () -> {
+              at.hold(4, 4).run();
+              crashAnd(at, at.hold(12, 15)).run();
+            });
+  }
+
+  /** It lasts for longer than the members may take to notice it. */
+  private static void withdraw(Scene at, Withdrawal how) throws IOException {
+    at.applications().withdrawn(how, at.hold(30, 35));
+  }
+
+  private static void newPort(Scene at) throws IOException {
+    at.hold(1, 1).run();
+    at.applications().changePort();
+    at.hold(3, 3).run();
   }
 
   /** At the seed, which in Paris is never restarted: a restart would hide what it retains. */
   private static void uniqueNames(Scene at) throws IOException {
-    MemberHost member = at.member(Role.SEED);
     for (int i = 0; i < NAMES && at.pace(); i++) {
-      member.useNameOnce();
+      at.member().useNameOnce();
     }
   }
 
-  private static void gatewaysLost(Scene at) throws IOException {
-    List<Machine> gateways = machines(at.pool().agents());
-    at.wan().during(Outage.Kind.DOWN, () -> Machine.allStopped(gateways, "KILL", at.hold(5, 20)));
+  private static void rotateKey(Scene at) throws IOException {
+    at.hold(1, 1).run();
+    at.pool().rotateKey();
   }
 
   /** The gateways leave last, as docs/how-to/unlink-a-datacenter.md prescribes. */
   private static void datacenterShutDown(Scene at) throws IOException {
-    List<Machine> members = new ArrayList<>(machines(at.pool().members()));
+    List<Machine> members = new ArrayList<>();
+    at.pool().members().stream().map(MemberHost::machine).forEach(members::add);
     Collections.reverse(members);
-    at.wan().during(Outage.Kind.DOWN, () -> Machine.allStopped(members, "TERM", at.hold(5, 25)));
+    Machine.allStopped(members, "TERM", at.hold(5, 25));
   }
 
   private static void unlink(Scene at) throws IOException {
-    MemberHost agent = at.member(Role.AGENT);
-    Machine.Step unlinked = () -> at.wan().during(Outage.Kind.UNLINKED, at.hold(22, 30));
-    at.wan().during(Outage.Kind.UNLINKING, () -> agent.withOption("--wan-unlink=paris", unlinked));
+    Backbone wan = at.testbed().wan();
+    Machine.Step unlinked = () -> wan.during(Outage.Kind.UNLINKED, at.hold(22, 30));
+    wan.during(Outage.Kind.UNLINKING, () -> at.member().withOption("--wan-unlink=paris", unlinked));
   }
 
   /** A name belongs to the first pool that links with it, so the real one must be linked first. */
   private static void twin(Scene at) throws IOException {
-    Testbed testbed = at.testbed("berlin");
-    List<Machine> gateways = machines(testbed.berlin().agents());
-    Machine.Step cut =
-        () -> gateways.get(0).firewalled(() -> gateways.get(1).firewalled(at.hold(15, 25)));
-    testbed.awaitLink();
-    testbed.twin().running(() -> at.wan().during(Outage.Kind.CUT_OFF, cut));
+    List<Machine> gateways = at.machines();
+    at.testbed().awaitLink();
+    at.testbed()
+        .twin()
+        .running(
+            () -> gateways.get(0).firewalled(() -> gateways.get(1).firewalled(at.hold(15, 25))));
   }
 
-  private static List<Machine> machines(List<MemberHost> members) {
-    return members.stream().map(MemberHost::machine).toList();
-  }
-
-  /** The wait keeps the next fault away from the importer until the goodbye has reached it. */
+  /** The wait keeps other faults away from the importer until the goodbye has reached it. */
   private static void newPrinter(Scene at) throws IOException {
-    Testbed testbed = at.testbed("the printer");
-    testbed.applicationsOf(testbed.printer()).redeploy();
+    at.testbed().applicationsOf(at.testbed().printer()).redeploy();
     at.hold(3, 3).run();
   }
 
   /** The leader is the first to die. */
   private static void killConsulServers(Scene at, int count) throws IOException {
-    at.consul()
+    at.testbed()
+        .consul()
         .disturb(servers -> Machine.allStopped(servers.subList(0, count), "KILL", at.hold(0, 25)));
   }
 
   /** No member registers the external service again, so its owner replaces it. */
   private static void consulDataLost(Scene at) throws IOException {
-    Testbed testbed = at.testbed(Outage.CONSUL);
+    Testbed testbed = at.testbed();
     testbed
         .consul()
         .disturb(
@@ -221,11 +317,12 @@ enum Fault {
                         server.eraseData();
                       }
                       testbed.externalApplications().redeploy();
+                      at.hold(0, 0).run();
                     }));
   }
 
   private static void consulTokenLost(Scene at) throws IOException {
-    ConsulCluster consul = at.consul();
+    ConsulCluster consul = at.testbed().consul();
     consul.disturb(
         servers -> {
           consul.revokeToken();
@@ -233,14 +330,14 @@ enum Fault {
         });
   }
 
-  private static Machine.Step crashAnd(Applications applications, Machine.Step next) {
+  private static Machine.Step crashAnd(Scene at, Machine.Step next) {
     return () -> {
-      applications.crash();
+      at.applications().crash();
       next.run();
     };
   }
 
-  /** Its name on the command line. */
+  /** Returns its name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,100 +1,87 @@
 package io.paceline.faults;
 
-import io.paceline.faults.history.Fact.Outage;
-import io.paceline.faults.testbed.Backbone;
+import static java.util.stream.Collectors.joining;
+
+import io.paceline.faults.Plan.Strike;
+import io.paceline.faults.testbed.Applications;
 import io.paceline.faults.testbed.Background;
-import io.paceline.faults.testbed.ConsulCluster;
 import io.paceline.faults.testbed.GossipPool;
 import io.paceline.faults.testbed.Machine;
 import io.paceline.faults.testbed.MemberHost;
-import io.paceline.faults.testbed.MemberHost.Role;
 import io.paceline.faults.testbed.Testbed;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
 
-/** Makes the random choices of one fault. Choosing its target announces the fault. */
+/** What the script of one fault works with: its victims, and its random choices. */
 final class Scene {
   private static final Duration PACE = Duration.ofMillis(100);
 
   private final Testbed testbed;
-  private final GossipPool pool;
-  private final RandomGenerator random;
-  private final Background nemesis;
-  private final Consumer<String> announce;
+  private final Strike strike;
+  private final Background run;
+  private final SplittableRandom random;
+  private Duration extension;
 
-  Scene(
-      Testbed testbed,
-      GossipPool pool,
-      RandomGenerator random,
-      Background nemesis,
-      Consumer<String> announce) {
+  Scene(Testbed testbed, Strike strike, Background run) {
     this.testbed = testbed;
-    this.pool = pool;
-    this.random = random;
-    this.nemesis = nemesis;
-    this.announce = announce;
+    this.strike = strike;
+    this.run = run;
+    this.random = new SplittableRandom(strike.seed());
+    this.extension = strike.extension();
   }
 
-  MemberHost anyMember() {
-    return choose(member -> true);
+  /** Returns the names of the victims, or else that of their datacenter. */
+  String name() {
+    return strike.roles().isEmpty()
+        ? strike.datacenter()
+        : machines().stream().map(Machine::name).collect(joining(" and "));
   }
 
-  MemberHost member(Role role) {
-    return choose(member -> member.role() == role);
-  }
-
-  /** Any but the seed of Paris. One process must live through the run, so that leaks add up. */
-  MemberHost mortal() {
-    return choose(member -> member != testbed.paris().member(Role.SEED));
-  }
-
-  /** Any but the seed, whose address is in the configuration of the others. */
-  MemberHost movable() {
-    return choose(member -> member.role() != Role.SEED);
-  }
-
-  MemberHost gateway() {
-    return choose(pool.agents()::contains);
-  }
-
-  private MemberHost choose(Predicate<MemberHost> eligible) {
-    List<MemberHost> members = pool.members().stream().filter(eligible).toList();
-    MemberHost chosen = members.get(random.nextInt(members.size()));
-    announce.accept(chosen.machine().name());
-    return chosen;
-  }
-
-  GossipPool pool() {
-    announce.accept(pool.datacenter());
-    return pool;
-  }
-
-  ConsulCluster consul() {
-    return testbed(Outage.CONSUL).consul();
-  }
-
-  /** For a fault that has another target, and affects the link as well. */
-  Backbone wan() {
-    return testbed.wan();
-  }
-
-  /** For a fault whose target is not a member. */
-  Testbed testbed(String target) {
-    announce.accept(target);
+  Testbed testbed() {
     return testbed;
   }
 
-  /** Waits for a random time, or until the run ends. */
+  GossipPool pool() {
+    return testbed.pool(strike.datacenter());
+  }
+
+  /** Returns the victim of a fault that has only one. */
+  MemberHost member() {
+    return pool().member(strike.roles().get(0));
+  }
+
+  Machine machine() {
+    return member().machine();
+  }
+
+  Applications applications() {
+    return member().applications();
+  }
+
+  List<Machine> machines() {
+    return strike.roles().stream().map(role -> pool().member(role).machine()).toList();
+  }
+
+  /** Returns a random number, which may be either of the limits. */
+  int between(int min, int max) {
+    return random.nextInt(min, max + 1);
+  }
+
+  /**
+   * Returns a step that waits for a random time, or until the run ends. The first of these waits
+   * also lasts for the extension that the plan has given the fault.
+   */
   Machine.Step hold(int secondsMin, int secondsMax) {
-    Duration time = Duration.ofMillis(random.nextLong(secondsMin * 1000L, secondsMax * 1000L + 1));
-    return () -> nemesis.sleep(time);
+    Duration time = Duration.ofMillis(between(secondsMin * 1000, secondsMax * 1000));
+    return () -> {
+      run.sleep(time.plus(extension));
+      extension = Duration.ZERO;
+    };
   }
 
   /** Waits between the steps of a series; false if the run ends. */
   boolean pace() {
-    return nemesis.sleep(PACE);
+    return run.sleep(PACE);
   }
 }

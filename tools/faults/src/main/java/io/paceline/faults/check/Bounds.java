@@ -8,6 +8,9 @@ public final class Bounds {
   /** Until a member has declared a silent peer dead, or has noticed that it is cut off itself. */
   static final long DETECTION_MILLIS = 15_000;
 
+  /** A member that pauses for less than this refutes a suspicion before it is declared dead. */
+  static final long HARMLESS_PAUSE_MILLIS = 3_000;
+
   /** Until the peers of an embedded member have hidden its instances, on a busy machine. */
   static final long CRASH_MILLIS = 1_000;
 
@@ -32,8 +35,11 @@ public final class Bounds {
   /** Until all views are equal after the last fault. */
   static final long CONVERGENCE_MILLIS = 60_000;
 
-  /** A process that takes longer to answer a local query is not getting CPU time. */
-  public static final long STARVED_MILLIS = 2_000;
+  /** Until an answer is current and complete, after the last outage on which it depends. */
+  public static final long RECOVERY_MILLIS = 30_000;
+
+  /** The {@code --restart-grace} of the agents that have one. */
+  public static final long RESTART_GRACE_MILLIS = 25_000;
 
   /** What classes that are loaded late, caches and tombstones may add to the heap. */
   static final long HEAP_GROWTH_KIB = 4 * 1024;

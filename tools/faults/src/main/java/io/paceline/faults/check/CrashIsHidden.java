@@ -1,6 +1,7 @@
 package io.paceline.faults.check;
 
 import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
@@ -11,15 +12,17 @@ import java.util.List;
 /**
  * When the process of an embedded member ends, its instances leave all answers in its datacenter
  * long before it is declared dead, even the answers that are marked as stale. That needs watches,
- * so it applies if no member of that datacenter had an outage shortly before.
+ * so it applies if no member of that datacenter had an outage in the 30 s before.
  */
 final class CrashIsHidden implements Guarantee {
+  /** The fault that ends an embedded member while its peers are calm. */
+  private static final String CRASH = "crash";
+
   @Override
   public String name() {
     return "a crash is hidden at once";
   }
 
-  /** Few faults end an embedded member, so a run in which none does has no gap. */
   @Override
   public Findings check(GroundTruth truth) {
     long checked = 0;
@@ -27,7 +30,7 @@ final class CrashIsHidden implements Guarantee {
     for (Outage down : truth.facts(Outage.class).filter(one -> isWatchedEnd(truth, one)).toList()) {
       List<String> peers = truth.peers(down.host());
       for (Answered answer :
-          truth.facts(Answered.class).filter(one -> isDue(one, down, peers)).toList()) {
+          truth.facts(Answered.class).filter(one -> isDue(truth, one, down, peers)).toList()) {
         for (Instance instance : truth.instances(answer.service())) {
           if (instance.owner().equals(down.host())) {
             checked++;
@@ -41,7 +44,10 @@ final class CrashIsHidden implements Guarantee {
         }
       }
     }
-    return new Findings(checked, violations, List.of());
+    boolean wasMissed =
+        checked == 0 && truth.facts(Injected.class).anyMatch(one -> one.fault().equals(CRASH));
+    return new Findings(
+        checked, violations, wasMissed ? List.of("it applied to no injected crash") : List.of());
   }
 
   private static boolean isWatchedEnd(GroundTruth truth, Outage outage) {
@@ -67,7 +73,7 @@ final class CrashIsHidden implements Guarantee {
             other ->
                 other.atMillis()
                     < Math.min(down.untilMillis(), down.atMillis() + Bounds.CRASH_MILLIS))
-        .allMatch(other -> other.untilMillis() + Bounds.REJOIN_MILLIS < down.atMillis());
+        .allMatch(other -> other.untilMillis() + Bounds.RECOVERY_MILLIS < down.atMillis());
   }
 
   private static boolean isStopOf(Outage down, Outage other) {
@@ -76,12 +82,16 @@ final class CrashIsHidden implements Guarantee {
         && other.untilMillis() >= down.untilMillis();
   }
 
-  /** Only until the timer takes over: other faults may have begun by then. */
-  private static boolean isDue(Answered answer, Outage down, List<String> peers) {
+  /** Only until the timer takes over, or the answering member has an outage itself. */
+  private static boolean isDue(
+      GroundTruth truth, Answered answer, Outage down, List<String> peers) {
     return answer.observer().isMember()
         && peers.contains(answer.observer().host())
         && answer.atMillis() >= down.atMillis() + Bounds.CRASH_MILLIS
         && answer.untilMillis()
-            < Math.min(down.untilMillis(), down.atMillis() + Bounds.DETECTION_MILLIS);
+            < Math.min(down.untilMillis(), down.atMillis() + Bounds.DETECTION_MILLIS)
+        && truth.outages(answer.observer().host()).stream()
+            .noneMatch(
+                one -> one.atMillis() >= down.atMillis() && one.atMillis() <= answer.untilMillis());
   }
 }

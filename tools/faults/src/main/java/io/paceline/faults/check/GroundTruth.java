@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.toList;
 
 import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
-import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Fact.Watching;
@@ -17,6 +17,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +31,8 @@ public final class GroundTruth {
 
   private final List<Fact> history;
   private final List<Phase> phases;
+  private final Map<String, String> datacenters; // of each member
+  private final List<Configured> configured;
   private final List<Outage> outages;
   private final Map<Instance, List<Changed>> changes;
   private final Map<String, List<Instance>> instances;
@@ -40,8 +44,14 @@ public final class GroundTruth {
   public GroundTruth(List<Fact> history) {
     this.history = history;
     phases = facts(Phase.class).toList();
+    datacenters = new LinkedHashMap<>();
+    facts(Watching.class)
+        .map(Watching::observer)
+        .filter(Observer::isMember)
+        .forEach(observer -> datacenters.put(observer.host(), observer.datacenter()));
+    configured = facts(Configured.class).toList();
     outages =
-        Stream.concat(facts(Outage.class), starvation())
+        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters, gateways()).stream()
             .sorted(Comparator.comparingLong(Outage::atMillis))
             .toList();
     changes = index(facts(Changed.class), Changed::instance);
@@ -51,19 +61,6 @@ public final class GroundTruth {
 
   static <K, V> Map<K, List<V>> index(Stream<V> values, Function<V, K> key) {
     return values.collect(groupingBy(key, LinkedHashMap::new, toList()));
-  }
-
-  /** No bound can hold for a process that gets no CPU time, so a slow answer counts as a pause. */
-  private Stream<Outage> starvation() {
-    return facts(Answered.class)
-        .filter(answer -> answer.untilMillis() - answer.atMillis() > Bounds.STARVED_MILLIS)
-        .map(
-            slow ->
-                new Outage(
-                    slow.atMillis(),
-                    slow.untilMillis(),
-                    slow.observer().host(),
-                    Outage.Kind.PAUSED));
   }
 
   <F extends Fact> Stream<F> facts(Class<F> type) {
@@ -93,6 +90,19 @@ public final class GroundTruth {
     return changes.getOrDefault(instance, List.of());
   }
 
+  /** The times in which an instance was in this state. */
+  List<Span> spans(Instance instance, Changed.State state) {
+    List<Span> spans = new ArrayList<>();
+    List<Changed> all = changes(instance);
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).state() == state) {
+        long untilMillis = i + 1 < all.size() ? all.get(i + 1).atMillis() : NEVER;
+        spans.add(new Span(all.get(i).atMillis(), untilMillis, instance, all.get(i).cause()));
+      }
+    }
+    return spans;
+  }
+
   /** In the order of time. */
   List<Addressed> addresses(String host) {
     return addresses.getOrDefault(host, List.of());
@@ -100,14 +110,32 @@ public final class GroundTruth {
 
   /** The other members of a member's datacenter. */
   List<String> peers(String host) {
-    List<Observer> all = facts(Watching.class).map(Watching::observer).toList();
-    List<String> own =
-        all.stream().filter(one -> one.host().equals(host)).map(Observer::datacenter).toList();
-    return all.stream()
-        .filter(one -> own.contains(one.datacenter()) && one.isMember())
-        .map(Observer::host)
-        .filter(other -> !other.equals(host))
+    String own = datacenters.get(host);
+    return datacenters.keySet().stream()
+        .filter(other -> !other.equals(host) && Objects.equals(datacenters.get(other), own))
         .toList();
+  }
+
+  /** The members of all datacenters that may carry the link between them. */
+  List<String> gateways() {
+    return configuredAs(Configured.Part.GATEWAY);
+  }
+
+  boolean readsConsul(String host) {
+    return configuredAs(Configured.Part.READS_CONSUL).contains(host);
+  }
+
+  private List<String> configuredAs(Configured.Part part) {
+    return configured.stream().filter(one -> one.part() == part).map(Configured::host).toList();
+  }
+
+  /** The announced restart of which this outage is a part, if there is one. */
+  Optional<Outage> restartAround(Outage outage) {
+    return outages(outage.host()).stream()
+        .filter(one -> one.kind() == Outage.Kind.RESTARTING)
+        .filter(one -> one.atMillis() <= outage.atMillis())
+        .filter(one -> outage.untilMillis() <= one.untilMillis())
+        .findFirst();
   }
 
   /** The outages of these hosts and of the whole machine, in the order of their starts. */
@@ -117,15 +145,17 @@ public final class GroundTruth {
     return outages.stream().filter(outage -> wanted.contains(outage.host())).toList();
   }
 
-  /**
-   * When a bound expires. A process cannot learn anything while it does not run, so the bound
-   * starts again after each pause of one of these hosts.
-   */
-  long deadline(long fromMillis, long boundMillis, String... hosts) {
-    return deadline(fromMillis, boundMillis, outage -> outage.kind() == Outage.Kind.PAUSED, hosts);
+  /** The outages of these hosts without the short pauses, which only delay what is under way. */
+  List<Outage> disruptions(String... hosts) {
+    return outages(hosts).stream().filter(outage -> !isShortPause(outage)).toList();
   }
 
-  /** The same for a bound that starts again after other outages. */
+  static boolean isShortPause(Outage outage) {
+    return outage.kind() == Outage.Kind.PAUSED
+        && outage.untilMillis() - outage.atMillis() < Bounds.HARMLESS_PAUSE_MILLIS;
+  }
+
+  /** When a bound expires that starts again after the selected outages of these hosts. */
   long deadline(long fromMillis, long boundMillis, Predicate<Outage> restarts, String... hosts) {
     long startMillis = fromMillis;
     for (Outage outage : outages(hosts)) {

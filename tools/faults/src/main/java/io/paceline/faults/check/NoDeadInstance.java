@@ -19,11 +19,13 @@ import java.util.Map;
 
 /**
  * An answer that is not marked as stale has no dead instance, once the bound for the cause of its
- * death has expired. An instance is dead if it has crashed or was deregistered, while its owner is
- * down, at an address that its host no longer has, and for a datacenter that is unlinked. The same
- * holds for Consul's own catalog, whose bound starts again after each outage of Consul.
+ * death has expired. An instance is dead after a change that made it so, while it drains, while its
+ * owner is down, at an address that its host no longer has, and for a datacenter that is unlinked.
+ * The same holds for Consul's own catalog, whose bound starts again after each outage of Consul.
  */
 final class NoDeadInstance implements Guarantee {
+  private static final String OWNER_ENDED = "its owner ended";
+
   private record Key(Observer observer, String service) {}
 
   @Override
@@ -41,13 +43,29 @@ final class NoDeadInstance implements Guarantee {
         .forEach(
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
-              judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
+              if (!hasOnlyDraining(truth, answer)) {
+                judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
+              }
             });
     return tally.findings();
   }
 
   private static boolean isAuthoritative(Reply reply) {
     return reply.kind() == Reply.Kind.CURRENT || reply.kind() == Reply.Kind.DENIED;
+  }
+
+  /** A draining instance is offered if there is no other, because that is better than none. */
+  private static boolean hasOnlyDraining(GroundTruth truth, Answered answer) {
+    List<Endpoint> shown = answer.reply().endpoints();
+    return !shown.isEmpty()
+        && shown.stream().allMatch(endpoint -> isDraining(truth, answer, endpoint));
+  }
+
+  private static boolean isDraining(GroundTruth truth, Answered answer, Endpoint endpoint) {
+    return truth.instances(answer.service()).stream()
+        .filter(instance -> instance.port() == endpoint.port())
+        .flatMap(instance -> truth.spans(instance, Changed.State.DRAINING).stream())
+        .anyMatch(draining -> draining.covers(answer));
   }
 
   private static void judge(Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
@@ -90,15 +108,19 @@ final class NoDeadInstance implements Guarantee {
   private record Deadlines(GroundTruth truth, Instance instance, Observer observer) {
     List<Span> ofDeaths() {
       List<Span> spans = new ArrayList<>();
-      for (Changed change : truth.changes(instance)) {
-        if (change.state() == Changed.State.DEAD) {
-          spans.add(ban(change.atMillis(), change.notice(), NEVER, change.cause()));
+      List<Changed> changes = truth.changes(instance);
+      for (int i = 0; i < changes.size(); i++) {
+        Changed change = changes.get(i);
+        if (change.state() == Changed.State.DEAD || change.state() == Changed.State.DRAINING) {
+          long untilMillis = i + 1 < changes.size() ? changes.get(i + 1).atMillis() : NEVER;
+          spans.add(ban(change.atMillis(), change.notice(), untilMillis, change.cause()));
         }
       }
       for (Outage outage : truth.outages(instance.owner())) {
         if (outage.kind() == Outage.Kind.DOWN) {
-          spans.add(
-              ban(outage.atMillis(), Notice.AT_ONCE, outage.untilMillis(), "its owner ended"));
+          boolean isAnnounced = truth.restartAround(outage).isPresent();
+          Notice notice = Notice.after(isAnnounced ? Bounds.RESTART_GRACE_MILLIS : 0);
+          spans.add(ban(outage.atMillis(), notice, outage.untilMillis(), OWNER_ENDED));
         }
       }
       if (!instance.datacenter().equals(observer.datacenter())) {
@@ -121,19 +143,24 @@ final class NoDeadInstance implements Guarantee {
               + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
       long deadlineMillis =
           truth.deadline(
-              deadMillis, boundMillis, outage -> delays(outage, notice), host, instance.owner());
+              deadMillis,
+              boundMillis,
+              outage -> delays(outage, notice, cause),
+              host,
+              instance.owner());
       String reason =
           "%s at %s, and the bound expired at %s"
               .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));
       return new Span(deadlineMillis, untilMillis, instance, reason);
     }
 
-    private boolean delays(Outage outage, Notice notice) {
+    private boolean delays(Outage outage, Notice notice, String cause) {
       return switch (outage.kind()) {
-        case PAUSED -> true;
+        case PAUSED, LOSSY -> true;
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
+        case RESTARTING -> !cause.equals(OWNER_ENDED) && outage.host().equals(instance.owner());
         case UNREACHABLE -> outage.host().equals(Outage.CONSUL);
-        case CUT_OFF, UNLINKING, UNLINKED -> false;
+        case CUT_OFF, OVERFULL, OUTNUMBERED, UNLINKING, UNLINKED -> false;
       };
     }
   }

@@ -1,7 +1,5 @@
 package io.paceline.faults.check;
 
-import static io.paceline.faults.check.GroundTruth.NEVER;
-
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
@@ -13,13 +11,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A service is not denied while it has an instance that is healthy, on a member that runs and is
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
  * off or has lost a source must say that it does not know. The one exception is a member that is
- * cut off while it misses a peer already: it takes the loss of its last peer for a crash (ADR 70).
+ * cut off while it has only one peer left: it takes the loss of its last peer for a crash (ADR 70).
  * And a member need not know what began in another datacenter while their link was down (ADR 72).
+ * An announced restart of the owner does not interrupt the promise, if nothing disturbs it.
  */
 final class NoFalseDenial implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -36,7 +36,7 @@ final class NoFalseDenial implements Guarantee {
     List<Outage> unwitnessed = cutsWithoutWitness(truth);
     tally
         .answers()
-        .filter(answer -> answer.observer().isMember() && answer.reply().kind() != Reply.Kind.NONE)
+        .filter(answer -> answer.observer().isMember() && statesInstances(answer.reply()))
         .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(cut, answer)))
         .forEach(
             answer -> {
@@ -46,19 +46,28 @@ final class NoFalseDenial implements Guarantee {
     return tally.findings();
   }
 
-  /** The cuts that began while another member of the same datacenter may have counted as dead. */
+  private static boolean statesInstances(Reply reply) {
+    return reply.kind() != Reply.Kind.NONE && reply.kind() != Reply.Kind.UNKNOWN;
+  }
+
+  /** The cuts of members that may have had only one peer left when they noticed the silence. */
   private static List<Outage> cutsWithoutWitness(GroundTruth truth) {
     return truth
         .facts(Outage.class)
-        .filter(cut -> cut.kind() == Outage.Kind.CUT_OFF)
-        .filter(
-            cut ->
-                truth.outages(truth.peers(cut.host()).toArray(String[]::new)).stream()
-                    .anyMatch(
-                        other ->
-                            other.atMillis() < cut.atMillis()
-                                && other.untilMillis() + Bounds.REJOIN_MILLIS > cut.atMillis()))
+        .filter(cut -> cut.kind() == Outage.Kind.CUT_OFF || cut.kind() == Outage.Kind.LOSSY)
+        .filter(cut -> hadOnePeerLeft(truth, cut))
         .toList();
+  }
+
+  private static boolean hadOnePeerLeft(GroundTruth truth, Outage cut) {
+    Predicate<Outage> isNear =
+        other ->
+            other.atMillis() < cut.atMillis() + Bounds.DETECTION_MILLIS
+                && other.untilMillis() + Bounds.REJOIN_MILLIS > cut.atMillis();
+    List<String> peers = truth.peers(cut.host());
+    long lost =
+        peers.stream().filter(peer -> truth.disruptions(peer).stream().anyMatch(isNear)).count();
+    return lost > 0 && peers.size() - lost <= 1;
   }
 
   private static boolean affects(Outage cut, Answered answer) {
@@ -100,26 +109,21 @@ final class NoFalseDenial implements Guarantee {
   }
 
   private static boolean delays(Outage outage) {
-    return outage.kind() == Outage.Kind.PAUSED || outage.host().equals(Outage.WAN);
+    return outage.kind() == Outage.Kind.PAUSED
+        || outage.kind() == Outage.Kind.LOSSY
+        || outage.host().equals(Outage.WAN);
   }
 
   private static List<Span> healthyAndReachable(
       GroundTruth truth, Instance instance, boolean isRemote) {
     List<Outage> outages =
-        truth.outages(instance.owner(), Outage.WAN).stream()
-            .filter(
-                one ->
-                    !one.host().equals(Outage.WAN)
-                        || (isRemote && one.kind() == Outage.Kind.UNLINKING))
+        truth.disruptions(instance.owner(), Outage.WAN).stream()
+            .filter(outage -> interrupts(truth, outage, isRemote))
             .toList();
     List<Span> spans = new ArrayList<>();
-    List<Changed> changes = truth.changes(instance);
-    for (int i = 0; i < changes.size(); i++) {
-      if (changes.get(i).state() != Changed.State.HEALTHY) {
-        continue;
-      }
-      long fromMillis = changes.get(i).atMillis();
-      long untilMillis = i + 1 < changes.size() ? changes.get(i + 1).atMillis() : NEVER;
+    for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
+      long fromMillis = healthy.fromMillis();
+      long untilMillis = healthy.untilMillis();
       for (Outage outage : outages) {
         if (outage.untilMillis() >= fromMillis && outage.atMillis() < untilMillis) {
           spans.add(span(instance, fromMillis, outage.atMillis()));
@@ -129,6 +133,28 @@ final class NoFalseDenial implements Guarantee {
       spans.add(span(instance, fromMillis, untilMillis));
     }
     return spans;
+  }
+
+  private static boolean interrupts(GroundTruth truth, Outage outage, boolean isRemote) {
+    if (outage.host().equals(Outage.WAN)) {
+      return isRemote && outage.kind() == Outage.Kind.UNLINKING;
+    }
+    return switch (outage.kind()) {
+      case OVERFULL, OUTNUMBERED -> false;
+      case RESTARTING, DOWN, STARTING ->
+          truth.restartAround(outage).filter(restart -> leavesNoGap(truth, restart)).isEmpty();
+      default -> true;
+    };
+  }
+
+  /** The announcement must reach the peers, and the agent must return before they stop waiting. */
+  private static boolean leavesNoGap(GroundTruth truth, Outage restart) {
+    return restart.untilMillis() - restart.atMillis() < Bounds.RESTART_GRACE_MILLIS
+        && truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
+            .noneMatch(
+                other ->
+                    other.atMillis() < restart.untilMillis()
+                        && other.untilMillis() + Bounds.REJOIN_MILLIS > restart.atMillis());
   }
 
   private static Span span(Instance instance, long fromMillis, long untilMillis) {

@@ -1,11 +1,15 @@
 package io.paceline.faults.check;
 
 import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import java.util.ArrayList;
 import java.util.List;
 
-/** After the heal, each member's heap, threads and descriptors are back at their first level. */
+/**
+ * After the heal, each member's heap, threads and descriptors are back at their first level. A
+ * restart hides a leak, so only the members that ran throughout count as checked.
+ */
 public final class ResourcesReturn implements Guarantee {
   @Override
   public String name() {
@@ -28,9 +32,14 @@ public final class ResourcesReturn implements Guarantee {
         violations.add(new Violation(last, "before the faults: " + first.describe()));
       }
     }
-    if (byHost.isEmpty()) {
-      gaps.add("no member was measured");
+    long checked = byHost.keySet().stream().filter(host -> ranThroughout(truth, host)).count();
+    if (checked == 0) {
+      gaps.add("no member that ran throughout was measured");
     }
-    return new Findings(byHost.size(), violations, gaps);
+    return new Findings(checked, violations, gaps);
+  }
+
+  private static boolean ranThroughout(GroundTruth truth, String host) {
+    return truth.outages(host).stream().noneMatch(outage -> outage.kind() == Outage.Kind.DOWN);
   }
 }

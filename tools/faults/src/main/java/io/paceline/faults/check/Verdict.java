@@ -12,14 +12,16 @@ import java.util.stream.Stream;
 
 /** The checker: judges a history by every guarantee. A pure function of the history. */
 public final class Verdict {
-  private static final List<Guarantee> GUARANTEES =
+  private static final List<Guarantee> OF_ANSWERS =
       List.of(
           new NoFalseDenial(),
           new NoDeadInstance(),
           new CrashIsHidden(),
           new ViewsConverge(),
-          new ResourcesReturn(),
-          new MembersKeepRunning());
+          new AlwaysAnAnswer());
+
+  private static final List<Guarantee> OF_PROCESSES =
+      List.of(new ResourcesReturn(), new MembersKeepRunning());
 
   /** Wrong answers about one service that are closer than this share a timeline. */
   private static final long SERIES_GAP_MILLIS = 10_000;
@@ -27,19 +29,36 @@ public final class Verdict {
   private final GroundTruth truth;
   private final Map<String, Findings> findings = new LinkedHashMap<>();
 
-  private Verdict(GroundTruth truth) {
-    this.truth = truth;
-    GUARANTEES.forEach(guarantee -> findings.put(guarantee.name(), guarantee.check(truth)));
+  private Verdict(List<Fact> history, Stream<Guarantee> guarantees) {
+    truth = new GroundTruth(history);
+    guarantees.forEach(guarantee -> findings.put(guarantee.name(), guarantee.check(truth)));
   }
 
   /** Judges a history that is in the order of time. */
   public static Verdict of(List<Fact> history) {
-    return new Verdict(new GroundTruth(history));
+    return new Verdict(history, Stream.concat(OF_ANSWERS.stream(), OF_PROCESSES.stream()));
+  }
+
+  /** Judges only the answers of a history, because a simulation has no processes to measure. */
+  public static Verdict ofAnswers(List<Fact> history) {
+    return new Verdict(history, OF_ANSWERS.stream());
+  }
+
+  /** Judges only whether answers become current and complete, which holds for any cluster size. */
+  public static Verdict ofRecovery(List<Fact> history) {
+    return new Verdict(history, Stream.of(new ViewsConverge(), new AlwaysAnAnswer()));
   }
 
   /** Whether every guarantee held, and was checked often enough. */
   public boolean passed() {
     return findings.values().stream().allMatch(Findings::hold);
+  }
+
+  /** Whether a guarantee was violated before the given time, even if the run is not over yet. */
+  public boolean isViolatedBefore(long millis) {
+    return findings.values().stream()
+        .flatMap(found -> found.violations().stream())
+        .anyMatch(violation -> violation.evidence().atMillis() < millis);
   }
 
   /** A line for each guarantee, and for each part that was checked too little. */
@@ -80,7 +99,7 @@ public final class Verdict {
     return series.stream()
         .map(Violation::evidence)
         .flatMap(fact -> fact instanceof Answered one ? Stream.of(one.observer()) : Stream.empty())
-        .map(observer -> ", " + observer.host())
+        .map(observer -> ", " + observer)
         .distinct()
         .sorted()
         .collect(Collectors.joining());

@@ -3,6 +3,7 @@ package io.paceline.faults.check;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
@@ -32,7 +33,7 @@ public final class ViewsConverge implements Guarantee {
     long healedMillis = truth.startOf(Phase.Kind.HEALED);
     return healedMillis == GroundTruth.NEVER
         ? new Findings(0, List.of(), List.of("the run ended before the heal"))
-        : between(healedMillis, deadline(truth), truth);
+        : between(healedMillis, deadline(truth, healedMillis), truth);
   }
 
   /** Whether the views are complete for the first time, before any fault. */
@@ -74,10 +75,14 @@ public final class ViewsConverge implements Guarantee {
   }
 
   /** When the views must be equal. That needs every member, so the pauses of each count. */
-  private static long deadline(GroundTruth truth) {
+  public static long deadline(GroundTruth truth, long fromMillis) {
     String[] hosts =
         truth.facts(Watching.class).map(one -> one.observer().host()).toArray(String[]::new);
-    return truth.deadline(truth.startOf(Phase.Kind.HEALED), Bounds.CONVERGENCE_MILLIS, hosts);
+    return truth.deadline(
+        fromMillis,
+        Bounds.CONVERGENCE_MILLIS,
+        outage -> outage.kind() == Outage.Kind.PAUSED,
+        hosts);
   }
 
   private static Reply expected(GroundTruth truth, Observer observer, String service) {

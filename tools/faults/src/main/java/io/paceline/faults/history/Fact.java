@@ -20,6 +20,21 @@ public sealed interface Fact {
     }
   }
 
+  /** A member was set up to play a part on which the answers of members depend. */
+  record Configured(long atMillis, String host, Part part) implements Fact {
+    public enum Part {
+      /** It may carry the link to the other datacenter. */
+      GATEWAY,
+      /** It answers from Consul's catalog. */
+      READS_CONSUL
+    }
+
+    @Override
+    public String describe() {
+      return host + " is configured as " + part;
+    }
+  }
+
   /** The run entered a phase. */
   record Phase(long atMillis, Phase.Kind kind) implements Fact {
     public enum Kind {
@@ -46,15 +61,28 @@ public sealed interface Fact {
     /** The host of an outage of the link between the datacenters. */
     public static final String WAN = "the WAN";
 
+    /** Returns the host of an outage of only this gateway's connections to other datacenters. */
+    public static String linkOf(String gateway) {
+      return "the link of " + gateway;
+    }
+
     public enum Kind {
       /** Its process certainly did not exist. */
       DOWN,
       /** Its process was started, and did not respond yet. */
       STARTING,
-      /** Its process did not run: it was stopped by a signal, or got no CPU time. */
+      /** It was stopped with {@code --restart-grace}, and its successor did not respond yet. */
+      RESTARTING,
+      /** Its process was stopped by a signal, or the kernel reports that it got no CPU time. */
       PAUSED,
-      /** All its packets were dropped. */
+      /** All its packets were dropped, in one direction or in both. */
       CUT_OFF,
+      /** Some of its packets were dropped. */
+      LOSSY,
+      /** It had more services than its peers have room for. */
+      OVERFULL,
+      /** It had lost most of its peers, so it could not know whether it was cut off itself. */
+      OUTNUMBERED,
       /** Its peers may have been unable to reach it for another reason, such as a restart. */
       UNREACHABLE,
       /** Of the WAN: an agent may have run with {@code --wan-unlink}. */
@@ -85,7 +113,9 @@ public sealed interface Fact {
       UNCERTAIN,
       /** It is registered, and passes its checks. */
       HEALTHY,
-      /** It has crashed or was deregistered. It never returns. */
+      /** It is draining, so it may be offered only if its service has no other instance. */
+      DRAINING,
+      /** It fails its check, was deregistered, or has lost the tag or port that clients use. */
       DEAD
     }
 
@@ -95,7 +125,7 @@ public sealed interface Fact {
     }
   }
 
-  /** A client began to query these services continuously. */
+  /** A client began to follow these services, by repeated queries or by a subscription. */
   record Watching(long atMillis, Observer observer, List<String> services) implements Fact {
     @Override
     public String describe() {
@@ -103,7 +133,10 @@ public sealed interface Fact {
     }
   }
 
-  /** A query for the healthy instances of a service, from its start to its end. */
+  /**
+   * A query for the healthy instances of a service, from its start to its end. For a watch or a
+   * blocking query, the reply is what the client believed at that time.
+   */
   record Answered(long atMillis, long untilMillis, Observer observer, String service, Reply reply)
       implements Fact {
     @Override

@@ -3,9 +3,14 @@ package io.paceline.faults.history;
 /** A client that queries one API of the process on its own host. */
 public record Observer(String host, String datacenter, Api api) {
   public enum Api {
+    /** Lookups in Java. Only an embedded member has this client. */
     JAVA,
+    /** Watches in Java. */
+    WATCH,
     DNS,
     HTTP,
+    /** Blocking queries over HTTP. */
+    BLOCKING,
     /** Consul's own catalog, which shows what the members have written to it. */
     CONSUL
   }

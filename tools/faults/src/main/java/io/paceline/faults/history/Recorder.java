@@ -4,33 +4,67 @@ import io.paceline.faults.history.Fact.Outage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** The clock of a run, and its history so far. Thread-safe. */
 public final class Recorder {
-  /** An outage that is recorded when it ends. */
+  /** An outage that has begun. */
   public interface OpenOutage {
     void end();
   }
 
-  private final long startNanos = System.nanoTime();
+  private record Begun(long atMillis, String host, Outage.Kind kind) {
+    Outage until(long untilMillis) {
+      return new Outage(atMillis, untilMillis, host, kind);
+    }
+  }
+
+  private final LongSupplier clockMillis;
+  private final long startMillis;
+  private final List<Begun> open = new ArrayList<>(); // guarded by this
   private final List<Fact> facts = new ArrayList<>(); // guarded by this
 
+  /** Starts a history on the real clock. */
+  public Recorder() {
+    this(() -> System.nanoTime() / 1_000_000);
+  }
+
+  /** Starts a history on the given monotonic clock, such as that of a simulation. */
+  public Recorder(LongSupplier clockMillis) {
+    this.clockMillis = clockMillis;
+    this.startMillis = clockMillis.getAsLong();
+  }
+
   public long nowMillis() {
-    return (System.nanoTime() - startNanos) / 1_000_000;
+    return clockMillis.getAsLong() - startMillis;
   }
 
   public synchronized void add(Fact fact) {
     facts.add(fact);
   }
 
-  public OpenOutage begin(String host, Outage.Kind kind) {
-    long fromMillis = nowMillis();
-    return () -> add(new Outage(fromMillis, nowMillis(), host, kind));
+  /** Adds a fact, and removes the less complete one that it may have had before. */
+  public synchronized void replace(Fact former, Fact fact) {
+    facts.remove(former);
+    facts.add(fact);
   }
 
-  /** The facts in the order of their times. */
+  public synchronized OpenOutage begin(String host, Outage.Kind kind) {
+    Begun begun = new Begun(nowMillis(), host, kind);
+    open.add(begun);
+    return () -> end(begun);
+  }
+
+  private synchronized void end(Begun begun) {
+    open.remove(begun);
+    facts.add(begun.until(nowMillis()));
+  }
+
+  /** Returns the facts in the order of their times. An outage that goes on is shown until now. */
   public synchronized List<Fact> history() {
-    facts.sort(Comparator.comparingLong(Fact::atMillis));
-    return List.copyOf(facts);
+    List<Fact> history = new ArrayList<>(facts);
+    open.forEach(begun -> history.add(begun.until(nowMillis())));
+    history.sort(Comparator.comparingLong(Fact::atMillis));
+    return history;
   }
 }

@@ -1,5 +1,7 @@
 package io.paceline.faults.history;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 
@@ -26,6 +28,17 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
 
   /** Where a client would connect. */
   public record Endpoint(String address, int port) {
+    /** Writes an IPv6 address without abbreviations, because the APIs differ in these. */
+    public Endpoint {
+      if (address.contains("::")) {
+        try {
+          address = InetAddress.getByName(address).getHostAddress();
+        } catch (UnknownHostException e) {
+          throw new IllegalArgumentException("not an IPv6 address: " + address, e);
+        }
+      }
+    }
+
     @Override
     public String toString() {
       return address + ":" + port;

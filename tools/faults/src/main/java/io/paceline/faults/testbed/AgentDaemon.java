@@ -1,7 +1,7 @@
 package io.paceline.faults.testbed;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,31 +14,30 @@ final class AgentDaemon implements MemberDaemon {
   private static final int ALIVE = 1;
 
   private final Path jar;
+  private final int heapMib;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
   private volatile List<String> addedOptions = List.of();
 
   /**
-   * @param options those in which agents differ; called for each start
+   * @param options called for each start
    */
-  AgentDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
+  AgentDaemon(Machine machine, Path jar, int heapMib, Machine.Io<List<String>> options) {
     this.jar = jar;
+    this.heapMib = heapMib;
     this.options = options;
     this.http = new LocalHttp(machine, Map.of());
   }
 
   @Override
   public List<String> command() throws IOException {
-    Machine machine = http.machine();
     List<String> command =
         MemberDaemon.java(
+            heapMib,
             "-jar",
             jar.toString(),
             "agent",
-            "--node=" + machine.name(),
-            "--bind=" + machine.name() + ":7946",
             "--http=127.0.0.1:" + http.port(),
-            "--data-dir=" + Machine.DATA,
             "--skip-leave-on-interrupt=true",
             "--leave-on-terminate=true",
             "--diagnostics");
@@ -58,11 +57,6 @@ final class AgentDaemon implements MemberDaemon {
   }
 
   @Override
-  public Observer.Api api() {
-    return Observer.Api.HTTP;
-  }
-
-  @Override
   public Reply find(String service) throws IOException {
     return new HealthQuery(http).find(service);
   }
@@ -75,6 +69,11 @@ final class AgentDaemon implements MemberDaemon {
 
   @Override
   public void register(Deployment deployment) throws IOException {
+    http.put("/v1/agent/service/register", definition(deployment)).ok();
+  }
+
+  /** Returns the JSON of a registration, for a request or a file. */
+  static Map<String, Object> definition(Deployment deployment) {
     String interval = Deployment.CHECK_INTERVAL.toSeconds() + "s";
     String timeout = Deployment.CHECK_TIMEOUT.toSeconds() + "s";
     List<Map<String, String>> checks = new ArrayList<>();
@@ -84,14 +83,22 @@ final class AgentDaemon implements MemberDaemon {
     if (deployment.hasTtl()) {
       checks.add(Map.of("CheckID", ttlId(deployment), "TTL", Deployment.TTL.toSeconds() + "s"));
     }
-    Map<String, Object> body =
-        Map.of(
-            "ID", deployment.id(),
-            "Name", deployment.service(),
-            "Port", deployment.port(),
-            "Meta", deployment.meta(),
-            "Checks", checks);
-    http.put("/v1/agent/service/register", body).ok();
+    return Map.of(
+        "ID", deployment.id(),
+        "Name", deployment.service(),
+        "Port", deployment.port(),
+        "Tags", deployment.tags(),
+        "Meta", deployment.meta(),
+        "Checks", checks);
+  }
+
+  /** With the status 504 the instance drains, although some member has not acknowledged that. */
+  @Override
+  public void drain(Deployment deployment) throws IOException {
+    LocalHttp.Response response = http.send("PUT", "/v1/paceline/drain/" + deployment.id(), null);
+    if (response.status() != 504) {
+      response.ok();
+    }
   }
 
   @Override
@@ -134,12 +141,12 @@ final class AgentDaemon implements MemberDaemon {
     return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
-  long aliveMembers() throws IOException {
-    return JsonParser.parseString(http.get("/v1/agent/members").ok())
-        .getAsJsonArray()
-        .asList()
-        .stream()
-        .filter(member -> member.getAsJsonObject().get("Status").getAsInt() == ALIVE)
-        .count();
+  /** Returns whether it knows at least this many members, and all of them are alive. */
+  boolean seesAllAlive(int count) throws IOException {
+    List<JsonElement> members =
+        JsonParser.parseString(http.get("/v1/agent/members").ok()).getAsJsonArray().asList();
+    return members.size() >= count
+        && members.stream()
+            .allMatch(one -> one.getAsJsonObject().get("Status").getAsInt() == ALIVE);
   }
 }

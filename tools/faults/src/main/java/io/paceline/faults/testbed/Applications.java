@@ -12,10 +12,10 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The applications of one machine. They register, pass or fail their checks, and are replaced, and
@@ -30,6 +30,14 @@ public final class Applications {
     TTL,
     /** Many HTTP checks whose target never responds. */
     HANGING
+  }
+
+  /** A way in which an instance stops taking calls for a time, and stays registered. */
+  public enum Withdrawal {
+    FAILING_CHECK,
+    DRAIN,
+    /** It is registered again without the tag that its clients require. */
+    OTHER_TAG
   }
 
   /**
@@ -79,6 +87,10 @@ public final class Applications {
   }
 
   synchronized void start(Service service) {
+    instances.add(new Running(service, newDeployment(service), null));
+  }
+
+  private Deployment newDeployment(Service service) {
     int port = machine.number() * PORTS_OF_MACHINE + ++started;
     List<String> urls =
         switch (service.check()) {
@@ -87,9 +99,7 @@ public final class Applications {
           case HANGING ->
               Collections.nCopies(HANGING_CHECKS_EACH, url(neverAccepts.getLocalPort(), port));
         };
-    boolean hasTtl = service.check() == Check.TTL;
-    instances.add(
-        new Running(service, new Deployment(service.name(), port, urls, hasTtl, Map.of())));
+    return new Deployment(service.name(), port, urls, service.check() == Check.TTL);
   }
 
   private static String url(int serverPort, int instancePort) {
@@ -112,7 +122,7 @@ public final class Applications {
   synchronized void churn(RandomGenerator random) {
     int choice = random.nextInt(Integer.MAX_VALUE);
     boolean crashes = random.nextBoolean();
-    List<Running> candidates = alive().stream().filter(one -> one.service.churns()).toList();
+    List<Running> candidates = churning();
     if (!candidates.isEmpty()) {
       replace(candidates.get(choice % candidates.size()), crashes);
     }
@@ -120,7 +130,41 @@ public final class Applications {
 
   /** Replaces the instances that churn. Those with a check crash. */
   public synchronized void crash() {
-    alive().stream().filter(one -> one.service.churns()).forEach(one -> replace(one, true));
+    churning().forEach(one -> replace(one, true));
+  }
+
+  /** An instance that is withdrawn belongs to its fault until it takes calls again. */
+  private List<Running> churning() {
+    return alive().stream().filter(one -> one.service.churns() && !one.isWithdrawn()).toList();
+  }
+
+  /** Withdraws the instance whose clients require a tag, and restores it afterwards. */
+  public void withdrawn(Withdrawal how, Machine.Step meanwhile) throws IOException {
+    Running instance;
+    synchronized (this) {
+      instance = tagged();
+      instance.want(how);
+    }
+    meanwhile.run();
+    synchronized (this) {
+      instance.want(null);
+    }
+  }
+
+  /** Registers the ID of an instance again with another port. */
+  public synchronized void changePort() {
+    Running old = tagged();
+    instances.remove(old);
+    old.become(Changed.State.UNCERTAIN, Notice.AT_ONCE, "it changes its port");
+    Deployment moved = newDeployment(old.service).withId(old.deployment.id());
+    instances.add(new Running(old.service, moved, old));
+  }
+
+  private Running tagged() {
+    return alive().stream()
+        .filter(one -> Lookup.tagOf(one.service.name()).isPresent())
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Deregisters every instance, and starts a successor. */
@@ -167,7 +211,14 @@ public final class Applications {
     private long heartbeatMillis; // when the last successful one was sent
     private long deregisterAtMillis;
 
-    Running(Service service, Deployment deployment) {
+    /** The instance that had this one's ID, and whose registration this one replaces. */
+    private final @Nullable Running predecessor;
+
+    private @Nullable Withdrawal wanted;
+    private @Nullable Withdrawal applied;
+
+    Running(Service service, Deployment deployment, @Nullable Running predecessor) {
+      this.predecessor = predecessor;
       this.service = service;
       this.deployment = deployment;
       healthyPaths.add("/" + deployment.port());
@@ -180,6 +231,7 @@ public final class Applications {
         if (nowMillis >= deregisterAtMillis) {
           service.registrar().deregister(deployment);
           become(Changed.State.DEAD, service.registrar().notice(), "it was deregistered");
+          endPredecessor();
           healthyPaths.remove("/" + deployment.port());
           instances.remove(this);
         }
@@ -188,8 +240,11 @@ public final class Applications {
       if (!isRegistered) {
         service.registrar().register(deployment);
         isRegistered = true;
+        endPredecessor();
       }
-      if (!deployment.hasTtl()) {
+      if (wanted != null) {
+        withdraw(wanted);
+      } else if (!deployment.hasTtl()) {
         become(Changed.State.HEALTHY, Notice.AT_ONCE, "it is registered");
       } else if (nowMillis - heartbeatMillis >= HEARTBEAT_MILLIS) {
         service.registrar().heartbeat(deployment);
@@ -197,6 +252,49 @@ public final class Applications {
         heartbeatMillis = nowMillis;
         become(Changed.State.HEALTHY, Notice.AT_ONCE, "its heartbeat was accepted");
       }
+    }
+
+    private void endPredecessor() {
+      if (predecessor != null) {
+        predecessor.become(Changed.State.DEAD, Notice.AT_ONCE, "its ID has another port");
+        predecessor.endPredecessor();
+      }
+    }
+
+    boolean isWithdrawn() {
+      return wanted != null;
+    }
+
+    /** Without a withdrawal, it passes its check again or registers again. */
+    void want(@Nullable Withdrawal how) {
+      become(Changed.State.UNCERTAIN, Notice.AT_ONCE, how == null ? "it returns" : "it withdraws");
+      if (how == null && wanted != Withdrawal.FAILING_CHECK) {
+        isRegistered = false;
+      }
+      healthyPaths.add("/" + deployment.port());
+      wanted = how;
+      applied = null;
+    }
+
+    private void withdraw(Withdrawal how) throws IOException {
+      if (applied == how) {
+        return;
+      }
+      switch (how) {
+        case FAILING_CHECK -> {
+          become(Changed.State.DEAD, deployment.notice(), "its check began to fail");
+          healthyPaths.remove("/" + deployment.port());
+        }
+        case DRAIN -> {
+          service.registrar().drain(deployment);
+          become(Changed.State.DRAINING, Notice.AT_ONCE, "it began to drain");
+        }
+        case OTHER_TAG -> {
+          service.registrar().register(deployment.withTag("standby"));
+          become(Changed.State.DEAD, Notice.AT_ONCE, "it lost its tag");
+        }
+      }
+      applied = how;
     }
 
     /** If heartbeats have failed for a whole TTL, the check may have expired. */
@@ -224,7 +322,7 @@ public final class Applications {
       healthyPaths.remove("/" + deployment.port());
     }
 
-    private void become(Changed.State state, Notice notice, String cause) {
+    void become(Changed.State state, Notice notice, String cause) {
       if (recorded != state) {
         recorded = state;
         add(recorder.nowMillis(), state, notice, cause);

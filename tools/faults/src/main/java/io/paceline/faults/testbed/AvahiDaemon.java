@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A device that announces its services by multicast DNS. Avahi watches a folder of definitions. */
 final class AvahiDaemon implements Machine.Daemon, Registrar {
-  private static final String CONFIG = "[server]\nhost-name=%s\nenable-dbus=no\nuse-ipv6=no\n";
+  private static final String CONFIG = "[server]\nhost-name=%s\nenable-dbus=no\nuse-ipv6=%s\n";
   private static final String SERVICE =
       "<service-group><name>%s</name><service><type>_%s._tcp</type><port>%d</port></service>"
           + "</service-group>";
@@ -18,7 +18,8 @@ final class AvahiDaemon implements Machine.Daemon, Registrar {
   private final Path services;
 
   AvahiDaemon(Machine machine, Path directory) throws IOException {
-    config = Files.writeString(directory.resolve("avahi.conf"), CONFIG.formatted(machine.name()));
+    String text = CONFIG.formatted(machine.name(), machine.lan().isIpv6() ? "yes" : "no");
+    config = Files.writeString(directory.resolve("avahi.conf"), text);
     services = Files.createDirectory(directory.resolve("avahi-services"));
     machine.shell("mount --bind '" + services + "' /etc/avahi/services");
   }

@@ -11,10 +11,9 @@ public final class Backbone {
   private final List<Lan> lans;
   private final Recorder recorder;
 
-  Backbone(List<Lan> lans, Recorder recorder) throws IOException {
+  Backbone(List<Lan> lans, Recorder recorder) {
     this.lans = lans;
     this.recorder = recorder;
-    route(true);
   }
 
   /** Drops all packets between the datacenters. */
@@ -22,9 +21,9 @@ public final class Backbone {
     during(
         Outage.Kind.CUT_OFF,
         () -> {
-          route(false);
+          isolate("add");
           meanwhile.run();
-          route(true);
+          isolate("delete");
         });
   }
 
@@ -38,9 +37,9 @@ public final class Backbone {
     }
   }
 
-  private void route(boolean forward) throws IOException {
+  private void isolate(String verb) throws IOException {
     for (Lan lan : lans) {
-      lan.route(forward);
+      lan.isolate(verb);
     }
   }
 }

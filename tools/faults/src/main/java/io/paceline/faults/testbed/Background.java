@@ -47,13 +47,22 @@ public final class Background {
     }
   }
 
+  boolean isCancelled() {
+    return stopped.getCount() == 0;
+  }
+
+  /** Tells the threads to stop after their current steps, and does not wait for that. */
+  public void cancel() {
+    stopped.countDown();
+  }
+
   /**
    * Waits until each thread has finished its current step.
    *
    * @throws IOException if a step has failed
    */
   public void stop() throws IOException, InterruptedException {
-    stopped.countDown();
+    cancel();
     for (Thread thread : threads) {
       thread.join();
     }

@@ -5,10 +5,15 @@ import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.faults.history.Reply;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.TestCa;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /**
  * Real Consul servers with data directories and default-deny ACLs. As a registrar it writes to the
@@ -32,13 +37,18 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";
   private static final String MEMBER_ACCESSOR = "33333333-3333-3333-3333-333333333333";
   private static final String EXTERNAL_NODE = "external";
+  private static final String TLS_NAME = "server.paris.consul";
+  private static final int RAFT_PORT = 8300;
+  private static final int GOSSIP_PORT = 8301;
+  private static final int TLS_PORT = 8443;
 
-  /** Those of docs/reference/consul.md, for any member and any service. */
+  /** Those of docs/reference/consul.md, for any member, with or without {@code --consul-lan}. */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }
       node_prefix "paceline-" { policy = "write" }
       session_prefix "paceline-" { policy = "write" }
+      node_prefix "paris-" { policy = "write" }
       service_prefix "" { policy = "write" }
       """;
 
@@ -47,12 +57,31 @@ public final class ConsulCluster implements Registrar, Lookup {
   }
 
   private final List<Machine> servers;
+  private final GossipPool pool;
+  private final Set<Mode> modes;
   private final Recorder recorder;
+  private final TestCa authority;
+  private final TestCa.Issued certificate;
   private volatile int preferred;
 
-  ConsulCluster(List<Machine> servers, Recorder recorder) {
+  /**
+   * Creates a cluster that is not started yet.
+   *
+   * @param pool the members that use it. The servers share their gossip key with them
+   */
+  ConsulCluster(
+      List<Machine> servers, GossipPool pool, Set<Mode> modes, Path directory, Recorder recorder)
+      throws IOException {
     this.servers = servers;
+    this.pool = pool;
+    this.modes = modes;
     this.recorder = recorder;
+    authority = new TestCa(Files.createDirectory(directory.resolve("consul-tls")), "consul");
+    certificate = authority.issue(TLS_NAME);
+  }
+
+  List<Machine> servers() {
+    return servers;
   }
 
   /** The host of the service that exists only in Consul. */
@@ -60,8 +89,23 @@ public final class ConsulCluster implements Registrar, Lookup {
     return servers.get(0);
   }
 
-  List<String> addresses() {
-    return servers.stream().map(one -> one.address() + ":" + http(one).port()).toList();
+  /** Returns the options with which a member reaches the servers. */
+  List<String> clientOptions() {
+    if (!modes.contains(Mode.CONSUL_TLS)) {
+      return List.of("--consul=" + String.join(",", addresses(one -> http(one).port())));
+    }
+    return List.of(
+        "--consul=" + String.join(",", addresses(one -> TLS_PORT)),
+        "--consul-ca-file=" + authority.file(),
+        "--consul-tls-server-name=" + TLS_NAME);
+  }
+
+  List<String> gossipAddresses() {
+    return addresses(one -> GOSSIP_PORT);
+  }
+
+  private List<String> addresses(ToIntFunction<Machine> port) {
+    return servers.stream().map(one -> one.endpoint(port.applyAsInt(one))).toList();
   }
 
   private static LocalHttp http(Machine server) {
@@ -94,7 +138,7 @@ public final class ConsulCluster implements Registrar, Lookup {
             "-node=" + server.name(),
             "-datacenter=" + server.datacenter(),
             "-bind=" + server.address(),
-            "-client=0.0.0.0",
+            "-client=" + (server.lan().isIpv6() ? "::" : "0.0.0.0"),
             "-http-port=" + http(server).port(),
             "-hcl=ports{dns=-1 serf_wan=-1 grpc_tls=-1}",
             "-data-dir=" + Machine.DATA,
@@ -102,9 +146,18 @@ public final class ConsulCluster implements Registrar, Lookup {
             "-hcl=autopilot{min_quorum=%d}".formatted(servers.size()),
             "-hcl=acl{enabled=true default_policy=\"deny\" tokens{initial_management=\"%s\"}}"
                 .formatted(OPERATOR_TOKEN)));
+    if (modes.contains(Mode.CONSUL_LAN)) {
+      command.add("-encrypt=" + pool.currentKey());
+    }
+    if (modes.contains(Mode.CONSUL_TLS)) {
+      command.add("-https-port=" + TLS_PORT);
+      command.add(
+          "-hcl=tls{https{cert_file=\"%s\" key_file=\"%s\"}}"
+              .formatted(certificate.certificate(), certificate.key()));
+    }
     servers.stream()
         .filter(other -> other != server)
-        .forEach(other -> command.add("-retry-join=" + other.address()));
+        .forEach(other -> command.add("-retry-join=" + other.endpoint(GOSSIP_PORT)));
     return command;
   }
 
@@ -135,7 +188,7 @@ public final class ConsulCluster implements Registrar, Lookup {
         () -> {
           String leader = get("/v1/status/leader");
           servers.stream()
-              .filter(one -> leader.contains(one.address() + ":"))
+              .filter(one -> leader.contains(one.endpoint(RAFT_PORT).replace(":0:0:0:0:", "::")))
               .forEach(leaderFirst::add);
           return !leaderFirst.isEmpty();
         });

@@ -11,17 +11,38 @@ import java.util.Map;
  * @param checkUrls each gets an HTTP check
  */
 record Deployment(
-    String service, int port, List<String> checkUrls, boolean hasTtl, Map<String, String> meta) {
+    String id,
+    String service,
+    int port,
+    List<String> tags,
+    List<String> checkUrls,
+    boolean hasTtl,
+    Map<String, String> meta) {
+  /** Every instance has this tag at first. */
+  static final String TAG = "live";
+
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
   static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
   static final Duration TTL = Duration.ofSeconds(10);
 
-  Deployment(String service, int port) {
-    this(service, port, List.of(), false, Map.of());
+  Deployment(String service, int port, List<String> checkUrls, boolean hasTtl) {
+    this(service + "-" + port, service, port, List.of(TAG), checkUrls, hasTtl, Map.of());
   }
 
-  String id() {
-    return service + "-" + port;
+  Deployment(String service, int port) {
+    this(service, port, List.of(), false);
+  }
+
+  Deployment withId(String value) {
+    return new Deployment(value, service, port, tags, checkUrls, hasTtl, meta);
+  }
+
+  Deployment withTag(String value) {
+    return new Deployment(id, service, port, List.of(value), checkUrls, hasTtl, meta);
+  }
+
+  Deployment withMeta(Map<String, String> value) {
+    return new Deployment(id, service, port, tags, checkUrls, hasTtl, value);
   }
 
   /** How long its checks may take to notice that it has crashed. */

@@ -1,52 +1,42 @@
 package io.paceline.faults.testbed;
 
-import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.TreeMap;
 
 /** Starts an {@link EmbeddedMember}, and asks it to call the Java API. */
 final class EmbeddedDaemon implements MemberDaemon {
   private final Path jar;
-  private final Path keyFile;
-  private final Supplier<List<String>> seeds;
-  private final List<String> consulServers;
+  private final Machine.Io<List<String>> options;
   private final LocalHttp http;
 
   /**
    * @param jar the agent's, which contains all libraries
+   * @param options as for an agent, each with a value; called for each start
    */
-  EmbeddedDaemon(
-      Machine machine,
-      Path jar,
-      Path keyFile,
-      Supplier<List<String>> seeds,
-      List<String> consulServers) {
+  EmbeddedDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
     this.jar = jar;
-    this.keyFile = keyFile;
-    this.seeds = seeds;
-    this.consulServers = consulServers;
+    this.options = options;
     this.http = new LocalHttp(machine, Map.of());
   }
 
   @Override
-  public List<String> command() {
-    Machine machine = http.machine();
-    var settings =
-        new EmbeddedMember.Settings(
-            machine.name(),
-            machine.datacenter(),
-            http.port(),
-            keyFile.toString(),
-            seeds.get(),
-            consulServers);
+  public List<String> command() throws IOException {
+    Map<String, String> variables = new TreeMap<>();
+    for (String option : options.call()) {
+      String[] parts = option.substring("--".length()).split("=", 2);
+      variables.put("PACELINE_" + parts[0].toUpperCase(Locale.ROOT).replace('-', '_'), parts[1]);
+    }
+    var settings = new EmbeddedMember.Settings(http.port(), variables);
     String ownClasses =
         EmbeddedMember.class.getProtectionDomain().getCodeSource().getLocation().getPath();
     return MemberDaemon.java(
+        HEAP_MIB,
         "-Dsun.net.httpserver.nodelay=true",
         "-cp",
         jar + File.pathSeparator + ownClasses,
@@ -60,13 +50,17 @@ final class EmbeddedDaemon implements MemberDaemon {
   }
 
   @Override
-  public Observer.Api api() {
-    return Observer.Api.JAVA;
+  public Reply find(String service) throws IOException {
+    return reply("/lookup", service);
   }
 
-  @Override
-  public Reply find(String service) throws IOException {
-    String body = http.put("/lookup", service).ok();
+  /** Returns what the listener of a watch believes. The first call for a service starts it. */
+  Reply watched(String service) throws IOException {
+    return reply("/watched", service);
+  }
+
+  private Reply reply(String path, String service) throws IOException {
+    String body = http.put(path, service).ok();
     if (body.isEmpty()) {
       throw new IOException("the member stopped between the head and the body of its response");
     }
@@ -81,6 +75,11 @@ final class EmbeddedDaemon implements MemberDaemon {
   @Override
   public void heartbeat(Deployment deployment) throws IOException {
     http.put("/heartbeat", deployment.id()).ok();
+  }
+
+  @Override
+  public void drain(Deployment deployment) throws IOException {
+    http.put("/drain", deployment.id()).ok();
   }
 
   @Override

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.Paceline;
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
@@ -13,17 +16,18 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +36,18 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedMember {
   private static final Gson JSON = new Gson();
 
-  /** The one argument of the program, as JSON. The name is also that of the network interface. */
-  record Settings(
-      String name,
-      String datacenter,
-      int port,
-      String keyFile,
-      List<String> seeds,
-      List<String> consulServers) {}
+  /** Longer than any fault, so that a drain ends only when the application ends it. */
+  private static final Duration DRAIN_TIME = Duration.ofMinutes(10);
 
+  /** The one argument of the program, as JSON. */
+  record Settings(int port, Map<String, String> variables) {}
+
+  private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
   private final Paceline paceline;
   private final HttpServer server;
 
   private EmbeddedMember(Settings settings) throws IOException {
-    paceline = configure(settings).start();
+    paceline = Paceline.builder().environment(settings.variables()).start();
     server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port()), 0);
@@ -55,35 +57,18 @@ public final class EmbeddedMember {
     new EmbeddedMember(JSON.fromJson(arguments[0], Settings.class)).serve();
   }
 
-  private static Paceline.Builder configure(Settings settings) throws IOException {
-    Paceline.Builder builder =
-        Paceline.builder()
-            .node(settings.name())
-            .bind(settings.name()) // its interface
-            .dc(settings.datacenter())
-            .key(Files.readString(Path.of(settings.keyFile())))
-            .join(settings.seeds().toArray(String[]::new))
-            .dataDir(Path.of(Machine.DATA))
-            .dns(8600);
-    if (!settings.consulServers().isEmpty()) {
-      builder
-          .consul(settings.consulServers().toArray(String[]::new))
-          .consulToken(ConsulToken.of(ConsulCluster.MEMBER_TOKEN))
-          .consulMaxStale(Duration.ofSeconds(ConsulCluster.MAX_STALE_SECONDS))
-          .consulMerge(ConsulCluster.SHARED_SERVICE);
-    }
-    return builder;
-  }
-
   private void serve() {
     ServiceRegistry registry = paceline.registry();
     route("/ping", String.class, none -> "");
     route("/lookup", String.class, this::lookup);
+    route("/watched", String.class, this::watched);
+    route(
+        "/drain", String.class, id -> registry.drain(id, DRAIN_TIME).thenApply(acks -> id).join());
     route("/register", Deployment.class, this::register);
     route("/heartbeat", String.class, id -> registry.report(id, "ttl", CheckResult.PASSING).join());
     route("/deregister", String.class, id -> registry.deregister(id).join());
     route("/heap", String.class, none -> heapKib());
-    server.setExecutor(Executors.newFixedThreadPool(3));
+    server.setExecutor(Executors.newFixedThreadPool(5));
     server.start();
   }
 
@@ -111,15 +96,63 @@ public final class EmbeddedMember {
   private Reply lookup(String service) {
     paceline.catalog().load(service).join();
     ServiceView view = paceline.catalog().lookup(service);
-    List<ServiceEntry> healthy = view.select(ServiceFilter.atLeast(HealthStatus.PASSING));
-    boolean current = view.freshness().isCurrent();
+    return reply(service, view.entries(), view.freshness());
+  }
+
+  private Reply watched(String service) {
+    return listeners.computeIfAbsent(service, this::watch).belief(service);
+  }
+
+  private Listener watch(String service) {
+    Listener listener = new Listener();
+    paceline.catalog().watch(service, listener);
+    return listener;
+  }
+
+  /** Builds its own copy of a service from the events of a watch. */
+  private static final class Listener implements ServiceCatalog.ServiceListener {
+    private final Map<List<String>, ServiceEntry> entries = new HashMap<>();
+    private @Nullable Freshness freshness;
+
+    @Override
+    public synchronized void onEvent(CatalogEvent event) {
+      if (event instanceof CatalogEvent.Current current) {
+        entries.clear();
+        current.view().entries().forEach(entry -> entries.put(key(entry), entry));
+        freshness = current.view().freshness();
+      } else if (event instanceof CatalogEvent.Deregistered gone) {
+        entries.remove(key(gone.entry()));
+      } else if (event instanceof CatalogEvent.Change change) {
+        entries.put(key(change.entry()), change.entry());
+      }
+    }
+
+    private static List<String> key(ServiceEntry entry) {
+      return List.of(entry.node().name(), entry.instance().id());
+    }
+
+    synchronized Reply belief(String service) {
+      return freshness == null
+          ? Reply.unknown("no event yet")
+          : reply(service, entries.values(), freshness);
+    }
+  }
+
+  private static Reply reply(String service, Collection<ServiceEntry> all, Freshness freshness) {
+    List<ServiceEntry> healthy =
+        all.stream()
+            .filter(ServiceFilter.atLeast(HealthStatus.PASSING))
+            .filter(Lookup.tagOf(service).map(ServiceFilter::tag).orElse(entry -> true))
+            .filter(entry -> entry.instance().drainingUntil().isEmpty())
+            .toList();
+    boolean current = freshness.isCurrent();
     if (healthy.isEmpty() && !current) {
-      return Reply.unknown(view.freshness().toString());
+      return Reply.unknown(freshness.toString());
     }
     return Reply.of(
         healthy.stream().map(one -> new Endpoint(one.address(), one.instance().port())).toList(),
         !current || healthy.stream().anyMatch(ServiceEntry::isStale),
-        view.freshness().toString());
+        freshness.toString());
   }
 
   private String register(Deployment deployment) {
@@ -139,6 +172,7 @@ public final class EmbeddedMember {
         ServiceInstance.builder(deployment.service())
             .id(deployment.id())
             .port(deployment.port())
+            .tags(deployment.tags())
             .meta(deployment.meta())
             .build();
     paceline.registry().register(instance, checks).join();

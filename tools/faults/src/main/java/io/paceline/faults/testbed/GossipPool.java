@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** The members of one datacenter, and their gossip key. One fault at a time may use it. */
+/** The members of one datacenter, and their gossip key. One fault at a time may rotate it. */
 public final class GossipPool {
   private final String datacenter;
   private final Path keyFile;
   private final List<MemberHost> members = new ArrayList<>();
-  private String key = newKey();
+  private volatile String key = newKey();
 
   GossipPool(String datacenter, Path directory) throws IOException {
     this.datacenter = datacenter;
@@ -51,9 +51,9 @@ public final class GossipPool {
     return members.stream().filter(member -> member.role() != MemberHost.Role.EMBEDDED).toList();
   }
 
-  /** The current addresses of the agents, as seeds for this pool and for the other datacenter. */
-  List<String> agentAddresses() {
-    return agents().stream().map(member -> member.machine().address()).toList();
+  /** The key that a host without a stored keyring needs. */
+  String currentKey() {
+    return key;
   }
 
   /**
@@ -74,11 +74,11 @@ public final class GossipPool {
     Retry.until(
         "all members of " + datacenter + " accept " + method + " of a key",
         () -> {
-          if (agent.aliveMembers() < members.size()) {
+          if (!agent.seesAllAlive(members.size())) {
             return false;
           }
           agent.keyring(method, roundKey);
-          return agent.aliveMembers() == members.size();
+          return agent.seesAllAlive(members.size());
         });
   }
 }

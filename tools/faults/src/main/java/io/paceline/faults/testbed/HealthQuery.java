@@ -13,16 +13,20 @@ import java.util.List;
 record HealthQuery(LocalHttp http) implements Lookup {
   @Override
   public Reply find(String service) throws IOException {
-    return find(service, "?passing");
+    return reply(http.get(path(service)));
   }
 
   /** Only this kind of read waits until a new leader has replayed its log. */
   Reply findConsistent(String service) throws IOException {
-    return find(service, "?passing&consistent");
+    return reply(http.get(path(service) + "&consistent"));
   }
 
-  private Reply find(String service, String parameters) throws IOException {
-    LocalHttp.Response response = http.get("/v1/health/service/" + service + parameters);
+  static String path(String service) {
+    String tag = Lookup.tagOf(service).map(one -> "&tag=" + one).orElse("");
+    return "/v1/health/service/" + service + "?passing" + tag;
+  }
+
+  static Reply reply(LocalHttp.Response response) throws IOException {
     if (response.status() == 500) {
       return Reply.unknown("500 " + response.body().strip());
     }

@@ -11,34 +11,57 @@ final class Lan {
   private final IsolatedHost router; // shared by all datacenters
   private final String datacenter;
   private final int number;
+  private final boolean isIpv6;
 
-  Lan(IsolatedHost router, String datacenter, int number) throws IOException {
+  Lan(IsolatedHost router, String datacenter, int number, boolean isIpv6) throws IOException {
     this.router = router;
     this.datacenter = datacenter;
     this.number = number;
+    this.isIpv6 = isIpv6;
     router.ip("link add name " + datacenter + " up type bridge mcast_snooping 0");
     // By default a bridge takes the MAC address of a port, and changes it when that port is cut.
     router.ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
-    router.ip("address add " + router() + "/16 dev " + datacenter);
+    set("ipv6/conf/" + datacenter + "/accept_dad", 0);
+    set(isIpv6 ? "ipv6/conf/all/forwarding" : "ipv4/conf/" + datacenter + "/forwarding", 1);
+    router.ip("address add " + withPrefix(router()) + " dev " + datacenter);
   }
 
   String datacenter() {
     return datacenter;
   }
 
+  boolean isIpv6() {
+    return isIpv6;
+  }
+
   String router() {
     return address(0, 1);
   }
 
+  /** Returns an address in the form of {@link java.net.InetAddress#getHostAddress}. */
   String address(int machine, int generation) {
-    return "10." + number + "." + machine + "." + generation;
+    return (isIpv6 ? "fd00:%d:0:0:0:0:%d:%d" : "10.%d.%d.%d")
+        .formatted(number, machine, generation);
+  }
+
+  String unusedAddress() {
+    return address(0, 2);
+  }
+
+  String withPrefix(String address) {
+    return address + (isIpv6 ? "/64" : "/16");
+  }
+
+  static String endpoint(String address, int port) {
+    return (address.contains(":") ? "[" + address + "]" : address) + ":" + port;
   }
 
   void plugIn(IsolatedHost host, String link) throws IOException {
     router.connect(host, link);
     // Without its bridge, a port would otherwise answer for the router's address.
-    set(link + "/arp_ignore", 1);
-    set(link + "/forwarding", 0);
+    set("ipv4/conf/" + link + "/arp_ignore", 1);
+    set("ipv4/conf/" + link + "/forwarding", 0);
+    set("ipv6/conf/" + link + "/disable_ipv6", 1);
     connect(link);
   }
 
@@ -50,18 +73,22 @@ final class Lan {
     router.ip("link set dev " + link + " nomaster");
   }
 
-  /** Whether packets to other datacenters are forwarded, or silently dropped. */
-  void route(boolean forward) throws IOException {
-    set(datacenter + "/forwarding", forward ? 1 : 0);
+  /** Adds or deletes the rule by which the router silently drops all packets of this network. */
+  void isolate(String verb) throws IOException {
+    blackhole(verb, "iif " + datacenter);
   }
 
   /** Adds or deletes the rules by which the router silently drops the packets of an address. */
   void firewall(String verb, String address) throws IOException {
-    router.ip("rule " + verb + " from " + address + " blackhole");
-    router.ip("rule " + verb + " to " + address + " blackhole");
+    blackhole(verb, "from " + address);
+    blackhole(verb, "to " + address);
+  }
+
+  private void blackhole(String verb, String selector) throws IOException {
+    router.ip((isIpv6 ? "-6" : "-4") + " rule " + verb + " " + selector + " blackhole");
   }
 
   private void set(String setting, int value) throws IOException {
-    router.check("sh", "-c", "echo " + value + " >/proc/sys/net/ipv4/conf/" + setting);
+    router.check("sh", "-c", "echo " + value + " >/proc/sys/net/" + setting);
   }
 }

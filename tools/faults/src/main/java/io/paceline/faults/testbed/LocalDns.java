@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
@@ -25,7 +26,7 @@ import org.xbill.DNS.Update;
 
 /** Queries and updates the DNS server on a machine's loopback interface. Thread-safe. */
 record LocalDns(Machine machine) implements Lookup, Registrar {
-  private static final int PORT = 8600;
+  static final int PORT = 8600;
   private static final int BYTES_MAX = 4096;
   private static final String ZONE = "dnssd.consul.";
   private static final String SECRET = "dGhpcyBrZXkgZXhpc3RzIG9ubHkgaW4gYSB0ZXN0Li4=";
@@ -37,7 +38,8 @@ record LocalDns(Machine machine) implements Lookup, Registrar {
 
   @Override
   public Reply find(String service) throws IOException {
-    Name name = Name.fromString(service + ".service.consul.");
+    String tag = Lookup.tagOf(service).map(one -> one + ".").orElse("");
+    Name name = Name.fromString(tag + service + ".service.consul.");
     Message query = Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SRV, DClass.IN));
     query.addRecord(new OPTRecord(BYTES_MAX, 0, 0), Section.ADDITIONAL);
     Message response = exchange(query);
@@ -66,7 +68,9 @@ record LocalDns(Machine machine) implements Lookup, Registrar {
         String address =
             response.getSection(Section.ADDITIONAL).stream()
                 .filter(
-                    extra -> extra instanceof ARecord && extra.getName().equals(srv.getTarget()))
+                    extra ->
+                        (extra instanceof ARecord || extra instanceof AAAARecord)
+                            && extra.getName().equals(srv.getTarget()))
                 .map(extra -> extra.rdataToString())
                 .findFirst()
                 .orElse(srv.getTarget().toString());
@@ -106,7 +110,7 @@ record LocalDns(Machine machine) implements Lookup, Registrar {
   /** Each exchange has its own socket, so a late response is never taken for the next one. */
   private Message exchange(Message request) throws IOException {
     try (DatagramSocket socket = machine.inside(DatagramSocket::new)) {
-      socket.setSoTimeout(LocalHttp.TIMEOUT_MILLIS);
+      socket.setSoTimeout((int) LocalHttp.TIMEOUT.toMillis());
       socket.connect(InetAddress.getLoopbackAddress(), PORT);
       byte[] wire = request.toWire();
       socket.send(new DatagramPacket(wire, wire.length));

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,17 @@ import org.jspecify.annotations.Nullable;
  * Calls the HTTP server on a machine's loopback interface. Thread-safe.
  *
  * @param headers sent with each request
+ * @param timeout for the connection, and for each read
  */
-record LocalHttp(Machine machine, Map<String, String> headers) {
+record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout) {
   static final Gson JSON = new Gson();
 
-  /** Longer than the time after which the checker considers a process starved. */
-  static final int TIMEOUT_MILLIS = 3_000;
+  /** A member that is not starved and takes longer than this has not answered. */
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  LocalHttp(Machine machine, Map<String, String> headers) {
+    this(machine, headers, TIMEOUT);
+  }
 
   /**
    * @param header returns the value of a header, or an empty text
@@ -53,8 +59,8 @@ record LocalHttp(Machine machine, Map<String, String> headers) {
   Response send(String method, String path, @Nullable Object body) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + port() + path);
     HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection();
-    call.setConnectTimeout(TIMEOUT_MILLIS);
-    call.setReadTimeout(TIMEOUT_MILLIS);
+    call.setConnectTimeout((int) timeout.toMillis());
+    call.setReadTimeout((int) timeout.toMillis());
     call.setRequestMethod(method);
     call.setRequestProperty("Content-Type", "application/json");
     headers.forEach(call::setRequestProperty);

@@ -13,12 +13,11 @@ import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.ProcessorWait;
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,17 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link IsolatedHost} with one network interface, one small disk and one daemon. Each method
- * that disturbs it records the outage. One fault at a time may use it; {@link #inside} is
- * thread-safe.
+ * that disturbs it records the outage. Its process, its network, its disk and its clock may each
+ * have one fault at a time.
  */
 public final class Machine {
   static final String DISK = "/run/disk";
   static final String DATA = DISK + "/data";
-
-  /** Half of the shortest time in which a member is declared dead. */
-  private static final Duration STARVATION_WINDOW = Duration.ofSeconds(2);
-
-  private static final double STARVED_SHARE = 0.75;
 
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int O_CLOEXEC = 0x80000;
@@ -80,7 +74,8 @@ public final class Machine {
   private final int namespace = LIBC.open(host.networkNamespace().toString(), O_CLOEXEC);
 
   private final AtomicInteger generation = new AtomicInteger(1);
-  private @Nullable Daemon daemon;
+  private volatile @Nullable WallClock clock; // null if it has the real one
+  private volatile @Nullable Daemon daemon;
   private volatile @Nullable ChildProcess process; // null while it is meant to be down
 
   /**
@@ -110,6 +105,14 @@ public final class Machine {
     return lan.datacenter();
   }
 
+  Lan lan() {
+    return lan;
+  }
+
+  String endpoint(int port) {
+    return Lan.endpoint(address(), port);
+  }
+
   String address() {
     return lan.address(number, generation.get());
   }
@@ -133,13 +136,38 @@ public final class Machine {
     return host.run("cat", file);
   }
 
+  /** Adds a line to the log of its daemon. */
+  void note(String text) throws IOException {
+    String line = "=== at %.2f s of the run: %s\n".formatted(recorder.nowMillis() / 1e3, text);
+    Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  /** Gives the daemon a clock that can jump, from its next start on. */
+  void useFakeClock() throws IOException {
+    shell("mount -t tmpfs tmpfs /dev/shm"); // where libfaketime leaves files after a SIGKILL
+    clock = new WallClock(log.resolveSibling(name + ".clock"));
+  }
+
+  /** Records an outage of this host for as long as a step runs. */
+  void during(Outage.Kind kind, Step step) throws IOException {
+    OpenOutage outage = recorder.begin(name, kind);
+    try {
+      step.run();
+    } finally {
+      outage.end();
+    }
+  }
+
   /** Starts the daemon without waiting for it. */
   void launch(Daemon program) throws IOException {
     daemon = program;
-    String mark = "=== started %.2f s after the run began\n".formatted(recorder.nowMillis() / 1e3);
-    Files.writeString(log, mark, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    note("started");
     // A shell's background job ignores SIGINT, and its children would inherit that.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    WallClock fake = clock;
+    if (fake != null) {
+      command.addAll(fake.environment());
+    }
     command.addAll(program.command());
     ChildProcess started = host.start(command, log);
     process = started;
@@ -162,19 +190,23 @@ public final class Machine {
 
   /** Ends the daemon with a signal, such as KILL, and starts it again afterwards. */
   public void stopped(String signal, Step meanwhile) throws IOException {
-    OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
-    try {
-      end(signal);
-      OpenOutage down = recorder.begin(name, Outage.Kind.DOWN);
-      meanwhile.run();
-      down.end();
-      OpenOutage starting = recorder.begin(name, Outage.Kind.STARTING);
-      launch(requireNonNull(daemon));
-      awaitStart();
-      starting.end();
-    } finally {
-      unreachable.end();
-    }
+    stopped(signal, Outage.Kind.UNREACHABLE, meanwhile);
+  }
+
+  /** Records the whole time from the signal to the first response as an outage of this kind. */
+  void stopped(String signal, Outage.Kind kind, Step meanwhile) throws IOException {
+    during(
+        kind,
+        () -> {
+          end(signal);
+          during(Outage.Kind.DOWN, meanwhile);
+          during(Outage.Kind.STARTING, this::startAgain);
+        });
+  }
+
+  private void startAgain() throws IOException {
+    launch(requireNonNull(daemon));
+    awaitStart();
   }
 
   /** Stops the daemons one after another, and starts them again in the opposite order. */
@@ -197,30 +229,67 @@ public final class Machine {
 
   /** Freezes the daemon. */
   public void paused(Step meanwhile) throws IOException {
-    OpenOutage paused = recorder.begin(name, Outage.Kind.PAUSED);
-    requireNonNull(process).signal("STOP");
-    meanwhile.run();
-    requireNonNull(process).signal("CONT");
-    paused.end();
+    ChildProcess frozen = requireNonNull(process);
+    during(
+        Outage.Kind.PAUSED,
+        () -> {
+          frozen.signal("STOP");
+          meanwhile.run();
+          frozen.signal("CONT");
+        });
   }
 
   /** Drops all its packets at the switch. Its interface stays up. */
   public void cutOff(Step meanwhile) throws IOException {
-    OpenOutage cut = recorder.begin(name, Outage.Kind.CUT_OFF);
-    try {
-      lan.disconnect(name);
-      meanwhile.run();
-      lan.connect(name);
-    } finally {
-      cut.end();
-    }
+    during(
+        Outage.Kind.CUT_OFF,
+        () -> {
+          lan.disconnect(name);
+          meanwhile.run();
+          lan.connect(name);
+        });
+  }
+
+  /** Drops the packets that arrive, and lets those out that it sends. */
+  public void deaf(Step meanwhile) throws IOException {
+    during(Outage.Kind.CUT_OFF, () -> dropping("INPUT -i " + name, meanwhile));
+  }
+
+  /** Drops the packets that it sends, and lets those in that arrive. */
+  public void mute(Step meanwhile) throws IOException {
+    during(Outage.Kind.CUT_OFF, () -> dropping("OUTPUT -o " + name, meanwhile));
+  }
+
+  /** Drops this share of its packets in each direction. */
+  public void lossy(double share, Step meanwhile) throws IOException {
+    String some = name + " -m statistic --mode random --probability " + share;
+    during(
+        Outage.Kind.LOSSY,
+        () -> dropping("INPUT -i " + some, () -> dropping("OUTPUT -o " + some, meanwhile)));
+  }
+
+  private void dropping(String packets, Step meanwhile) throws IOException {
+    Path iptables =
+        RealProgram.IPTABLES.path().resolveSibling(lan.isIpv6() ? "ip6tables" : "iptables");
+    shell(iptables + " -A " + packets + " -j DROP");
+    meanwhile.run();
+    shell(iptables + " -D " + packets + " -j DROP");
   }
 
   /** Drops its packets to and from other datacenters at the router. */
   public void firewalled(Step meanwhile) throws IOException {
+    OpenOutage cut = recorder.begin(Outage.linkOf(name), Outage.Kind.CUT_OFF);
     lan.firewall("add", address());
     meanwhile.run();
     lan.firewall("delete", address());
+    cut.end();
+  }
+
+  /** Steps the time of day of its daemon, and later steps it back. That is no outage. */
+  public void withWrongClock(int offsetSeconds, Step meanwhile) throws IOException {
+    requireNonNull(clock).setOffset(offsetSeconds);
+    meanwhile.run();
+    requireNonNull(clock).setOffset(0);
   }
 
   /** Leaves no room on the disk of its data directory. */
@@ -238,7 +307,7 @@ public final class Machine {
   /** Replaces its address with one that was never used. */
   public void move() throws IOException {
     OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
-    host.ip("address delete " + address() + "/16 dev " + name);
+    host.ip("address delete " + lan.withPrefix(address()) + " dev " + name);
     generation.incrementAndGet();
     configureAddress();
     unreachable.end();
@@ -246,7 +315,7 @@ public final class Machine {
 
   private void configureAddress() throws IOException {
     recorder.add(new Addressed(recorder.nowMillis(), name, address()));
-    host.ip("address add " + address() + "/16 dev " + name);
+    host.ip("address add " + lan.withPrefix(address()) + " dev " + name);
     host.ip("route replace default via " + lan.router());
   }
 
@@ -254,32 +323,7 @@ public final class Machine {
     recorder.add(new Measured(recorder.nowMillis(), name, heapKib, count("task"), count("fd")));
   }
 
-  /**
-   * Records a pause for as long as a thread of the daemon is mostly waiting for a processor. Its
-   * peers may then declare it dead, although it still answers local queries.
-   */
-  void noticeStarvation(Background threads) {
-    long fromMillis = recorder.nowMillis();
-    long untilMillis = fromMillis;
-    while (isStarvedInNextWindow(threads)) {
-      untilMillis = recorder.nowMillis();
-    }
-    if (untilMillis > fromMillis) {
-      recorder.add(new Outage(fromMillis, untilMillis, name, Outage.Kind.PAUSED));
-    }
-  }
-
-  private boolean isStarvedInNextWindow(Background threads) {
-    try {
-      ProcessorWait wait = new ProcessorWait(List.of(procFolder()));
-      return threads.sleep(STARVATION_WINDOW) && wait.share() > STARVED_SHARE;
-    } catch (IOException down) { // which is recorded as well
-      threads.sleep(STARVATION_WINDOW);
-      return false;
-    }
-  }
-
-  private Path procFolder() throws IOException {
+  Path procFolder() throws IOException {
     ChildProcess running = process;
     if (running == null) {
       throw new IOException(name + " is down");

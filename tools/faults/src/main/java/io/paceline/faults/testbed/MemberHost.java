@@ -1,6 +1,8 @@
 package io.paceline.faults.testbed;
 
+import io.paceline.faults.history.Fact.Outage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,7 @@ public final class MemberHost {
   public enum Role {
     /** An agent and gateway candidate at a fixed address, through which the others join. */
     SEED,
-    /** An agent and gateway candidate that accepts DNS UPDATE. */
+    /** An agent and gateway candidate that accepts DNS UPDATE, and announces its restarts. */
     AGENT,
     /** An application with the library. */
     EMBEDDED
@@ -19,6 +21,9 @@ public final class MemberHost {
 
   /** 24 kB, so that a few hundred retained records exceed what the heap may grow by. */
   private static final Map<String, String> BULKY_META = bulkyMeta();
+
+  /** More instances of 24 kB than the largest member of the testbed accepts. */
+  private static final int BULK_MAX = 1_000;
 
   private final Role role;
   private final Machine machine;
@@ -60,7 +65,7 @@ public final class MemberHost {
   /** Registers a name that never recurs, asks each API for it, and deregisters it. */
   public void useNameOnce() throws IOException {
     String name = "preview-" + machine.name() + "-" + ++namesUsed;
-    Deployment preview = new Deployment(name, 80, List.of(), false, BULKY_META);
+    Deployment preview = new Deployment(name, 80).withMeta(BULKY_META);
     Retry.untilDone(name + " is registered", () -> daemon.register(preview));
     Retry.untilDone(name + " is answered", () -> daemon.touch(name));
     Retry.untilDone(name + " is answered by DNS", () -> new LocalDns(machine).find(name));
@@ -74,12 +79,49 @@ public final class MemberHost {
     applications.endHangingChecks();
   }
 
+  /** Registers large instances until the member refuses one, and deregisters them afterwards. */
+  public void withFullCatalog(Machine.Step meanwhile) throws IOException {
+    machine.during(
+        Outage.Kind.OVERFULL,
+        () -> {
+          List<Deployment> bulk = fill();
+          meanwhile.run();
+          for (Deployment one : bulk) {
+            Retry.untilDone(one.id() + " is deregistered", () -> daemon.deregister(one));
+          }
+        });
+  }
+
+  /**
+   * The result includes the instance whose request has failed, because it may have had an effect.
+   */
+  private List<Deployment> fill() throws IOException {
+    List<Deployment> bulk = new ArrayList<>();
+    while (bulk.size() < BULK_MAX) {
+      Deployment next = new Deployment("bulk", bulk.size() + 1).withMeta(BULKY_META);
+      bulk.add(next);
+      try {
+        daemon.register(next);
+      } catch (IOException full) {
+        machine.note("refused instance " + bulk.size() + ": " + full.getMessage());
+        return bulk;
+      }
+    }
+    throw new IOException(machine.name() + " has no limit for its services");
+  }
+
+  /** Stops an agent without a leave, as for an upgrade, and starts it again. */
+  public void restarted(Machine.Step meanwhile) throws IOException {
+    Outage.Kind kind = role == Role.AGENT ? Outage.Kind.RESTARTING : Outage.Kind.UNREACHABLE;
+    machine.stopped("INT", kind, meanwhile);
+  }
+
   /** Restarts an agent with a further option, and afterwards without it. */
   public void withOption(String option, Machine.Step meanwhile) throws IOException {
     AgentDaemon agent = (AgentDaemon) daemon;
-    machine.stopped("INT", () -> agent.startWith(List.of(option)));
+    restarted(() -> agent.startWith(List.of(option)));
     meanwhile.run();
-    machine.stopped("INT", () -> agent.startWith(List.of()));
+    restarted(() -> agent.startWith(List.of()));
   }
 
   void recordResources() throws IOException {

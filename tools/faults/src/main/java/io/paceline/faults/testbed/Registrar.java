@@ -17,6 +17,11 @@ interface Registrar {
     throw new UnsupportedOperationException("no TTL checks");
   }
 
+  /** Makes the instance drain until it is registered again. */
+  default void drain(Deployment deployment) throws IOException {
+    throw new UnsupportedOperationException("no drains");
+  }
+
   /** How long after {@link #deregister} has returned the owner may still show the instance. */
   default Notice notice() {
     return Notice.AT_ONCE;

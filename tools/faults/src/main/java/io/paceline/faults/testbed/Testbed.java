@@ -2,9 +2,8 @@ package io.paceline.faults.testbed;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
-import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Reply;
@@ -12,13 +11,11 @@ import io.paceline.faults.testbed.Applications.Check;
 import io.paceline.faults.testbed.Applications.Service;
 import io.paceline.faults.testbed.MemberHost.Role;
 import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,16 +29,24 @@ import java.util.stream.Stream;
  * have no names, so any number of testbeds can run at once. Needs root.
  */
 public final class Testbed implements AutoCloseable {
-  private static final String PARIS = "paris";
-  private static final String BERLIN = "berlin";
+  /** The datacenter with Consul. */
+  public static final String PARIS = "paris";
+
+  /** The datacenter with multicast DNS. */
+  public static final String BERLIN = "berlin";
 
   private static final int CONSUL_SERVERS = 3;
 
-  private static final Duration QUERY_PAUSE = Duration.ofMillis(150);
+  /** With this heap, an agent accepts more services than its peers have room for. */
+  private static final int LARGE_HEAP_MIB = 512;
+
+  private static final String EXTERNAL_SERVICE = "legacy";
+
   private static final Duration RECONCILE_PAUSE = Duration.ofMillis(500);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(12);
 
   private final Path jar;
+  private final Set<Mode> modes;
   private final Path directory;
   private final Recorder recorder;
 
@@ -49,7 +54,7 @@ public final class Testbed implements AutoCloseable {
   private final List<Machine> machines = new ArrayList<>();
   private final Map<Machine, Machine.Daemon> daemons = new LinkedHashMap<>();
   private final Map<Machine, Applications> applications = new LinkedHashMap<>();
-  private final Map<Observer, Lookup> observers = new LinkedHashMap<>();
+  private final Background subscribers = new Background();
   private final Set<String> services = new LinkedHashSet<>();
   private boolean isClosed; // guarded by this
 
@@ -58,6 +63,7 @@ public final class Testbed implements AutoCloseable {
   private final GossipPool paris;
   private final GossipPool berlin;
   private final ConsulCluster consul;
+  private final MemberOptions options;
   private final Machine printer;
   private final Twin twin;
 
@@ -67,20 +73,24 @@ public final class Testbed implements AutoCloseable {
    * @param jar the agent under test; embedded members take their libraries from it
    * @param directory an empty one, for logs and secrets
    */
-  public Testbed(Path jar, Path directory, Recorder recorder) throws IOException {
+  public Testbed(Path jar, Set<Mode> modes, Path directory, Recorder recorder) throws IOException {
     this.jar = jar;
+    this.modes = modes;
     this.directory = directory;
     this.recorder = recorder;
-    Lan parisLan = new Lan(router, PARIS, 1);
-    Lan berlinLan = new Lan(router, BERLIN, 2);
+    Lan parisLan = new Lan(router, PARIS, 1, modes.contains(Mode.IPV6));
+    Lan berlinLan = new Lan(router, BERLIN, 2, modes.contains(Mode.IPV6));
     wan = new Backbone(List.of(parisLan, berlinLan), recorder);
     certificates = new WanCertificates(directory.resolve("tls"), List.of(PARIS, BERLIN));
     paris = new GossipPool(PARIS, directory);
     berlin = new GossipPool(BERLIN, directory);
 
     consul = addConsul(parisLan);
+    options = new MemberOptions(modes, paris, berlin, consul, certificates, directory);
     for (Role role : Role.values()) {
-      addMember(paris, parisLan, role);
+      if (hasParis()) {
+        addMember(paris, parisLan, role);
+      }
       addMember(berlin, berlinLan, role);
     }
 
@@ -91,9 +101,13 @@ public final class Testbed implements AutoCloseable {
 
     // In the network of Paris, so that it keeps its link while Berlin is cut off.
     Machine copy = machine("twin", parisLan);
-    twin =
-        new Twin(
-            copy, new AgentDaemon(copy, jar, () -> poolOptions(berlin)), List.copyOf(services));
+    AgentDaemon agent =
+        new AgentDaemon(copy, jar, MemberDaemon.HEAP_MIB, () -> options.ofTwin(copy));
+    twin = new Twin(copy, agent, List.copyOf(services));
+  }
+
+  private boolean hasParis() {
+    return !modes.contains(Mode.ONE_DATACENTER);
   }
 
   private ConsulCluster addConsul(Lan lan) throws IOException {
@@ -101,12 +115,13 @@ public final class Testbed implements AutoCloseable {
     for (int i = 1; i <= CONSUL_SERVERS; i++) {
       servers.add(machine("consul-" + i, lan));
     }
-    ConsulCluster cluster = new ConsulCluster(servers, recorder);
-    servers.forEach(server -> daemons.put(server, cluster.daemon(server)));
-    Machine external = cluster.externalHost();
-    applications.put(external, new Applications(external, "no member", recorder));
-    deploy(external, new Service("legacy", cluster, Check.NONE, true));
-    observers.put(new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL), cluster);
+    ConsulCluster cluster = new ConsulCluster(servers, paris, modes, directory, recorder);
+    if (hasParis()) {
+      servers.forEach(server -> daemons.put(server, cluster.daemon(server)));
+      Machine external = cluster.externalHost();
+      applications.put(external, new Applications(external, "no member", recorder));
+      deploy(external, new Service(EXTERNAL_SERVICE, cluster, Check.NONE, true));
+    }
     return cluster;
   }
 
@@ -130,62 +145,33 @@ public final class Testbed implements AutoCloseable {
     String datacenter = pool.datacenter();
     Machine machine = machine(datacenter + "-" + (role.ordinal() + 1), lan);
     String name = machine.name();
-    List<String> consulServers = pool == paris ? consul.addresses() : List.of();
+    Machine.Io<List<String>> own = () -> options.ofMember(pool, role, machine);
+    int heapMib = pool == berlin && role == Role.AGENT ? LARGE_HEAP_MIB : MemberDaemon.HEAP_MIB;
     MemberDaemon daemon =
         role == Role.EMBEDDED
-            ? new EmbeddedDaemon(machine, jar, pool.keyFile(), pool::agentAddresses, consulServers)
-            : new AgentDaemon(machine, jar, () -> agentOptions(pool, role, machine));
+            ? new EmbeddedDaemon(machine, jar, own)
+            : new AgentDaemon(machine, jar, heapMib, own);
     install(machine, daemon, name);
     pool.add(new MemberHost(role, machine, daemon, applicationsOf(machine)));
 
-    LocalDns dns = new LocalDns(machine);
-    observers.put(new Observer(name, datacenter, Observer.Api.DNS), dns);
-    observers.put(new Observer(name, datacenter, daemon.api()), daemon);
+    if (modes.contains(Mode.FAKE_CLOCKS)) {
+      machine.useFakeClock();
+    }
+    if (role != Role.EMBEDDED && hasParis()) {
+      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.GATEWAY));
+    }
+    if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
+      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.READS_CONSUL));
+    }
 
+    Registrar ofDatabase = role == Role.SEED ? ServiceFiles.of(machine, directory) : daemon;
     deploy(machine, new Service("job-" + datacenter, daemon, Check.TTL, true));
     deploy(machine, new Service("api-" + datacenter, daemon, Check.HTTP, true));
-    deploy(machine, new Service("db-" + name, daemon, Check.HTTP, false));
+    deploy(machine, new Service("db-" + name, ofDatabase, Check.HTTP, false));
     deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
     if (role == Role.AGENT) {
-      deploy(machine, new Service("lease-" + datacenter, dns, Check.NONE, true));
+      deploy(machine, new Service("lease-" + datacenter, new LocalDns(machine), Check.NONE, true));
     }
-  }
-
-  /** The options that all agents of a datacenter have, and that its twin has copied. */
-  private List<String> poolOptions(GossipPool pool) {
-    GossipPool other = pool == paris ? berlin : paris;
-    List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
-    options.add("--dc=" + pool.datacenter());
-    options.add("--key-file=" + pool.keyFile());
-    options.add("--wan-join=" + String.join(",", other.agentAddresses()));
-    options.add("--wan-export=*");
-    return options;
-  }
-
-  private List<String> agentOptions(GossipPool pool, Role role, Machine machine)
-      throws IOException {
-    List<String> options = poolOptions(pool);
-    options.add("--join=" + String.join(",", pool.agentAddresses()));
-    if (role == Role.AGENT) {
-      options.add("--dns-update-key-file=" + secret(machine, "tsig", LocalDns.KEY_FILE));
-    }
-    if (pool == paris) {
-      options.add("--consul=" + String.join(",", consul.addresses()));
-      options.add("--consul-merge=" + ConsulCluster.SHARED_SERVICE);
-      var token = secret(machine, "token", ConsulCluster.MEMBER_TOKEN);
-      options.add("--consul-token-file=" + token);
-      options.add("--consul-default-token-file=" + token);
-      options.add("--consul-max-stale=" + ConsulCluster.MAX_STALE_SECONDS + "s");
-    } else {
-      // One agent browses the type that the other publishes: it must not import those instances.
-      options.add("--mdns=" + machine.address());
-      options.add(role == Role.SEED ? "--mdns-browse=_ipp._tcp,_web._tcp" : "--mdns-publish=web");
-    }
-    return options;
-  }
-
-  private Path secret(Machine machine, String kind, String content) throws IOException {
-    return Secrets.write(directory.resolve(machine.name() + "." + kind), content);
   }
 
   /** Starts all daemons, and waits until each responds. */
@@ -196,40 +182,41 @@ public final class Testbed implements AutoCloseable {
     for (Machine machine : daemons.keySet()) {
       machine.awaitStart();
     }
-    consul.grantToken();
+    if (hasParis()) {
+      consul.grantToken();
+    }
   }
 
-  /** Lets the applications register, and every observer query every service in turn. */
+  /** Lets the applications register, and starts the clients that record answers. */
   public void startClients(Background threads) {
     applications.forEach(
-        (machine, all) -> threads.repeat(machine.name(), RECONCILE_PAUSE, all::reconcile));
-    List<String> watched = List.copyOf(services);
-    observers.forEach(
-        (observer, lookup) -> {
-          recorder.add(new Watching(recorder.nowMillis(), observer, watched));
-          Iterator<String> next =
-              Stream.iterate(0, i -> (i + 1) % watched.size()).map(watched::get).iterator();
-          threads.repeat(
-              observer.toString(), QUERY_PAUSE, () -> query(observer, lookup, next.next()));
-        });
-  }
-
-  private void query(Observer observer, Lookup lookup, String service) {
-    long startMillis = recorder.nowMillis();
-    Reply reply;
-    try {
-      reply = lookup.find(service);
-    } catch (IOException e) {
-      reply = Reply.none(e.toString());
+        (machine, own) -> threads.repeat(machine.name(), RECONCILE_PAUSE, own::reconcile));
+    Clients clients = new Clients(recorder, threads, subscribers);
+    List<String> all = new ArrayList<>(services);
+    if (hasParis()) {
+      clients.poll(
+          new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL),
+          consul,
+          modes.contains(Mode.CONSUL_READ_ONLY) ? List.of(EXTERNAL_SERVICE) : List.copyOf(all));
     }
-    recorder.add(new Answered(startMillis, recorder.nowMillis(), observer, service, reply));
+    all.add(Clients.NO_SUCH_SERVICE);
+    if (modes.contains(Mode.SOURCE_GOSSIP)) {
+      all.remove(EXTERNAL_SERVICE);
+    }
+    members().forEach(member -> clients.startAt(member, all));
   }
 
-  /** Records the times in which a member gets too little CPU time. */
+  /**
+   * Records the times in which a member, a server of Consul or this JVM gets too little CPU time.
+   */
   public void watchForStarvation(Background threads) {
+    Starvation starvation = new Starvation(recorder, threads);
+    starvation.watch(Outage.ALL_HOSTS, () -> Path.of("/proc/self"));
     for (MemberHost member : members()) {
-      Machine machine = member.machine();
-      threads.repeat(machine.name(), Duration.ZERO, () -> machine.noticeStarvation(threads));
+      starvation.watch(member.machine().name(), member.machine()::procFolder);
+    }
+    for (Machine server : consul.servers()) {
+      starvation.watch(Outage.CONSUL, server::procFolder);
     }
   }
 
@@ -253,14 +240,9 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
-  /** The datacenter with Consul. */
-  public GossipPool paris() {
-    return paris;
-  }
-
-  /** The datacenter with multicast DNS. */
-  public GossipPool berlin() {
-    return berlin;
+  /** Returns the members of {@link #PARIS} or {@link #BERLIN}. */
+  public GossipPool pool(String datacenter) {
+    return datacenter.equals(PARIS) ? paris : berlin;
   }
 
   public ConsulCluster consul() {
@@ -309,6 +291,7 @@ public final class Testbed implements AutoCloseable {
       return;
     }
     isClosed = true;
+    subscribers.cancel(); // their queries end with the agents
     machines.forEach(Machine::close);
     router.close();
     try {

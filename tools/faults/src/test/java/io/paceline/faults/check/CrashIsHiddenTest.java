@@ -6,6 +6,7 @@ import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Observer;
@@ -35,6 +36,12 @@ class CrashIsHiddenTest {
   @Test
   void the_instances_of_an_agent_may_stay() {
     assertThat(killed(Observer.Api.HTTP).violations(GUARANTEE)).isEmpty();
+  }
+
+  @Test
+  void a_run_fails_if_it_applied_to_none_of_the_injected_crashes() {
+    HandMadeHistory history = new HandMadeHistory().add(new Injected(60_000, "crash", "owner"));
+    assertThat(history.check(GUARANTEE).hold()).isFalse();
   }
 
   @Test

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply.Endpoint;
@@ -59,6 +60,31 @@ class NoDeadInstanceTest {
     history.outage(10, 40, "owner", Outage.Kind.DOWN).answers(PEER, SHOWN, 29, 30, 39, 40);
 
     assertThat(history.violations(guarantee)).containsExactly(30, 39);
+  }
+
+  @Test
+  void an_announced_restart_adds_its_grace_to_the_bound() {
+    history
+        .outage(9, 95, "owner", Outage.Kind.RESTARTING)
+        .outage(10, 90, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, SHOWN, 54, 55).violations(guarantee)).containsExactly(55);
+  }
+
+  @Test
+  void an_instance_that_recovers_may_be_shown_again() {
+    history.change(10, WEB, Changed.State.DEAD).change(50, WEB, Changed.State.HEALTHY);
+
+    assertThat(history.answers(PEER, SHOWN, 49, 50).violations(guarantee)).containsExactly(49);
+  }
+
+  @Test
+  void a_draining_instance_may_be_shown_only_if_no_other_is() {
+    history.change(0, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(10, WEB, Changed.State.DRAINING).answers(PEER, SHOWN, 40);
+    history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 29, 41);
+
+    assertThat(history.violations(guarantee)).containsExactly(41);
   }
 
   @Test

@@ -30,7 +30,7 @@ class NoFalseDenialTest {
     history.answers(PEER, Reply.none("refused"), 5).answers(PEER, DENIED, 6);
 
     assertThat(history.violations(guarantee)).containsExactly(6);
-    assertThat(history.check(guarantee).checked()).isEqualTo(4);
+    assertThat(history.check(guarantee).checked()).isEqualTo(3);
   }
 
   @Test
@@ -103,9 +103,34 @@ class NoFalseDenialTest {
   @Test
   void an_overloaded_machine_and_a_starved_owner_count_as_outages() {
     history.outage(10, 15, Outage.ALL_HOSTS, Outage.Kind.PAUSED);
-    history.add(new Answered(50_000, 53_000, OWNER, "web", Reply.none("timed out")));
-    history.answers(PEER, DENIED, 44, 45, 82, 83);
+    history.outage(50, 53, "owner", Outage.Kind.PAUSED).answers(PEER, DENIED, 44, 45, 82, 83);
 
     assertThat(history.violations(guarantee)).containsExactly(45, 83);
+  }
+
+  @Test
+  void a_pause_that_is_too_short_for_a_false_failure_excuses_no_denial() {
+    history.outage(10, 12, "owner", Outage.Kind.PAUSED).answers(PEER, DENIED, 13);
+
+    assertThat(history.violations(guarantee)).containsExactly(13);
+  }
+
+  @Test
+  void a_slow_response_is_no_outage() {
+    history.add(new Answered(50_000, 55_000, OWNER, "web", Reply.none("timed out")));
+
+    assertThat(history.answers(PEER, DENIED, 56).violations(guarantee)).containsExactly(56);
+  }
+
+  @Test
+  void an_announced_restart_leaves_no_gap_unless_it_outlasts_its_grace() {
+    history
+        .outage(10, 30, "owner", Outage.Kind.RESTARTING)
+        .outage(11, 28, "owner", Outage.Kind.DOWN);
+    history
+        .outage(50, 80, "owner", Outage.Kind.RESTARTING)
+        .outage(51, 78, "owner", Outage.Kind.DOWN);
+
+    assertThat(history.answers(PEER, DENIED, 25, 79).violations(guarantee)).containsExactly(25);
   }
 }

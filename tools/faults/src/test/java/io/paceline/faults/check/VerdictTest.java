@@ -3,14 +3,20 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.DENIED;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.faults.history.Fact;
+import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +63,23 @@ class VerdictTest {
   }
 
   @Test
+  void a_member_that_is_useless_between_the_start_and_the_heal_fails() {
+    for (Reply useless : List.of(UNKNOWN, STALE, Reply.none("connection refused"))) {
+      List<Fact> facts = new ArrayList<>(withAnswers().facts());
+      facts.add(new Answered(60_000, 60_001, PEER, "web", useless));
+
+      assertThat(Verdict.of(facts).passed()).as(useless.toString()).isFalse();
+    }
+  }
+
+  @Test
+  void resources_prove_nothing_if_every_member_was_restarted() {
+    history.outage(10, 20, "peer", Outage.Kind.DOWN);
+
+    assertThat(history.check(new ResourcesReturn()).gaps()).hasSize(1);
+  }
+
+  @Test
   void an_empty_history_fails() {
     assertThat(Verdict.of(List.of()).passed()).isFalse();
   }
@@ -87,9 +110,9 @@ class VerdictTest {
     withAnswers().answers(PEER, DENIED, 60, 61, 62).answers(PEER, SHOWN, 63);
 
     assertThat(Verdict.of(history.facts()).timelines())
-        .containsExactly(
+        .startsWith(
             """
-            VIOLATION of "no false denial" (3 times, peer)
+            VIOLATION of "no false denial" (3 times, DNS at peer)
               first at 60.00 s  DNS at peer, web: DENIED ()
               web at owner:80 has been healthy and reachable since 0.00 s
                      0.00 s  owner has the address 10.0.0.1

@@ -1,0 +1,56 @@
+package io.paceline.faults;
+
+import static java.util.stream.Collectors.joining;
+
+import io.paceline.faults.Plan.Strike;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Notes which faults were really active at the same time. Thread-safe. */
+final class Coverage {
+  private final List<Strike> active = new ArrayList<>();
+  private final Set<Fault> injected = EnumSet.noneOf(Fault.class);
+  private final SortedSet<String> within = new TreeSet<>();
+  private final SortedSet<String> across = new TreeSet<>();
+
+  synchronized void begin(Strike strike) {
+    for (Strike other : active) {
+      String pair =
+          Stream.of(strike, other)
+              .map(one -> one.fault().toString())
+              .sorted()
+              .collect(joining("+"));
+      (other.datacenter().equals(strike.datacenter()) ? within : across).add(pair);
+    }
+    active.add(strike);
+    injected.add(strike.fault());
+  }
+
+  synchronized void end(Strike strike) {
+    active.remove(strike);
+  }
+
+  /** Returns lines with the covered pairs, and with those of the faults that were not injected. */
+  synchronized String describe(Set<Fault> faults) {
+    List<String> missing =
+        faults.stream().filter(fault -> !injected.contains(fault)).map(Fault::toString).toList();
+    return """
+    injected %d of %d faults%s
+    %d pairs overlapped within a datacenter: %s
+    %d pairs overlapped across the datacenters: %s
+    """
+        .formatted(
+            injected.size(),
+            faults.size(),
+            missing.isEmpty() ? "" : "; not injected: " + String.join(" ", missing),
+            within.size(),
+            String.join(" ", within),
+            across.size(),
+            String.join(" ", across));
+  }
+}

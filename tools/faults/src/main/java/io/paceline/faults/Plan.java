@@ -1,0 +1,147 @@
+package io.paceline.faults;
+
+import static io.paceline.faults.testbed.Testbed.BERLIN;
+import static io.paceline.faults.testbed.Testbed.PARIS;
+
+import io.paceline.faults.check.Bounds;
+import io.paceline.faults.testbed.MemberHost.Role;
+import io.paceline.faults.testbed.Mode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * Decides the faults of a run from its seed, round by round. In a round, each datacenter gets a
+ * pair of faults that overlap, so up to four are active at once. The plan prefers the faults that
+ * it has used least, and then the pairs that it has not used yet.
+ *
+ * <p>The sixth guarantee applies only 30 s after an outage, so it needs calm. The first round, and
+ * every second one, therefore follows a long rest, and some faults last long enough for their
+ * partner's victims to recover meanwhile. A crash is hidden at once only after such a rest too. Not
+ * thread-safe.
+ */
+final class Plan {
+  /**
+   * One fault of a round.
+   *
+   * @param delay from the start of the round
+   * @param extension how much longer than usual it lasts
+   * @param seed decides its own random choices
+   */
+  record Strike(
+      Fault fault,
+      String datacenter,
+      List<Role> roles,
+      Duration delay,
+      Duration extension,
+      long seed) {
+    Stream<String> parts() {
+      return fault.parts(datacenter, roles);
+    }
+  }
+
+  /** Faults that are injected together, after a time without any. */
+  record Round(Duration rest, List<Strike> strikes) {}
+
+  private record Choice(Fault fault, List<Role> roles) {}
+
+  private static final Duration SHORT_REST = Duration.ofSeconds(5);
+  private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
+  private static final int DELAY_MILLIS_MAX = 4_000;
+  private static final int LONG_ONE_IN = 8;
+
+  private final Random random;
+  private final Set<Mode> modes;
+  private final Map<Fault, Integer> uses = new EnumMap<>(Fault.class);
+  private final Set<Set<Fault>> usedPairs = new HashSet<>();
+  private int rounds;
+
+  /**
+   * Creates the plan of a seed.
+   *
+   * @param selected the faults to use, or none for all that the modes allow
+   * @throws IllegalArgumentException if the modes do not allow a selected fault
+   */
+  Plan(long seed, Set<Fault> selected, Set<Mode> modes) {
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.modes = modes;
+    for (Fault fault : selected.isEmpty() ? EnumSet.allOf(Fault.class) : selected) {
+      if (fault.isPossible(PARIS, modes) || fault.isPossible(BERLIN, modes)) {
+        uses.put(fault, 0);
+      } else if (!selected.isEmpty()) {
+        throw new IllegalArgumentException("the modes " + modes + " do not allow " + fault);
+      }
+    }
+  }
+
+  Set<Fault> faults() {
+    return Collections.unmodifiableSet(uses.keySet());
+  }
+
+  boolean hasUsedEachFault() {
+    return !uses.containsValue(0);
+  }
+
+  Round next() {
+    List<Strike> strikes = new ArrayList<>();
+    for (String datacenter :
+        random.nextBoolean() ? List.of(PARIS, BERLIN) : List.of(BERLIN, PARIS)) {
+      addPair(datacenter, strikes);
+    }
+    boolean hasCrash = strikes.stream().anyMatch(strike -> strike.fault() == Fault.CRASH);
+    return new Round(rounds++ % 2 == 0 || hasCrash ? RECOVERY : SHORT_REST, List.copyOf(strikes));
+  }
+
+  /** The first fault is extended by the delay of the second, so that it cannot be over by then. */
+  private void addPair(String datacenter, List<Strike> strikes) {
+    Optional<Choice> first = choose(datacenter, strikes, Comparator.comparing(uses::get), Set.of());
+    if (first.isEmpty()) {
+      return;
+    }
+    Duration delay = Duration.ofMillis(random.nextInt(DELAY_MILLIS_MAX));
+    strikes.add(strike(first.get(), datacenter, Duration.ZERO, delay));
+    Fault partner = first.get().fault();
+    Comparator<Fault> order =
+        Comparator.<Fault, Integer>comparing(uses::get)
+            .thenComparing(fault -> usedPairs.contains(EnumSet.of(fault, partner)));
+    choose(datacenter, strikes, order, Set.of(partner))
+        .ifPresent(
+            second -> {
+              strikes.add(strike(second, datacenter, delay, Duration.ZERO));
+              usedPairs.add(EnumSet.of(partner, second.fault()));
+            });
+  }
+
+  private Optional<Choice> choose(
+      String datacenter, List<Strike> others, Comparator<Fault> order, Set<Fault> excluded) {
+    List<String> claimed = others.stream().flatMap(Strike::parts).toList();
+    List<Choice> choices = new ArrayList<>();
+    for (Fault fault : uses.keySet()) {
+      if (!excluded.contains(fault) && fault.isPossible(datacenter, modes)) {
+        fault.target.choices(datacenter, modes).stream()
+            .filter(roles -> fault.parts(datacenter, roles).noneMatch(claimed::contains))
+            .forEach(roles -> choices.add(new Choice(fault, roles)));
+      }
+    }
+    Collections.shuffle(choices, random);
+    return choices.stream().min(Comparator.comparing(Choice::fault, order));
+  }
+
+  private Strike strike(Choice choice, String datacenter, Duration delay, Duration lead) {
+    uses.merge(choice.fault(), 1, Integer::sum);
+    Duration extension = random.nextInt(LONG_ONE_IN) == 0 ? lead.plus(RECOVERY) : lead;
+    return new Strike(
+        choice.fault(), datacenter, choice.roles(), delay, extension, random.nextLong());
+  }
+}

@@ -1,0 +1,63 @@
+package io.paceline.faults;
+
+import static io.paceline.faults.testbed.MemberHost.Role.AGENT;
+import static io.paceline.faults.testbed.MemberHost.Role.EMBEDDED;
+import static io.paceline.faults.testbed.MemberHost.Role.SEED;
+
+import io.paceline.faults.testbed.MemberHost.Role;
+import io.paceline.faults.testbed.Mode;
+import io.paceline.faults.testbed.Testbed;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The members of a datacenter that a fault can strike. No fault ends the seed of Paris, or that of
+ * Berlin if it runs alone: one process must live through the run, so that leaks add up.
+ */
+enum Target {
+  ANY_MEMBER,
+  ANY_MORTAL,
+  ANY_MORTAL_AGENT,
+  ANY_GATEWAY,
+  /** Any but the seed, whose address is in the configuration of the others. */
+  ANY_MOVABLE,
+  THE_SEED,
+  THE_EMBEDDED,
+  ALL_BUT_THE_SEED,
+  /** The datacenter as a whole, or the link that leads to it. */
+  THE_DATACENTER,
+  CONSUL,
+  BERLIN,
+  BERLINS_AGENT,
+  BERLINS_GATEWAYS;
+
+  /** Returns the groups of members from which the seed chooses one, or none if it cannot strike. */
+  List<List<Role>> choices(String datacenter, Set<Mode> modes) {
+    boolean isBerlin = datacenter.equals(Testbed.BERLIN);
+    boolean isSeedMortal = isBerlin && !modes.contains(Mode.ONE_DATACENTER);
+    return switch (this) {
+      case ANY_MEMBER -> oneOf(SEED, AGENT, EMBEDDED);
+      case ANY_MORTAL -> isSeedMortal ? oneOf(SEED, AGENT, EMBEDDED) : oneOf(AGENT, EMBEDDED);
+      case ANY_MORTAL_AGENT -> isSeedMortal ? oneOf(SEED, AGENT) : oneOf(AGENT);
+      case ANY_GATEWAY -> oneOf(SEED, AGENT);
+      case ANY_MOVABLE -> oneOf(AGENT, EMBEDDED);
+      case THE_SEED -> oneOf(SEED);
+      case THE_EMBEDDED -> oneOf(EMBEDDED);
+      case ALL_BUT_THE_SEED -> allOf(EMBEDDED, AGENT);
+      case THE_DATACENTER -> allOf();
+      case CONSUL -> isBerlin ? List.of() : allOf();
+      case BERLIN -> isBerlin ? allOf() : List.of();
+      case BERLINS_AGENT -> isBerlin ? oneOf(AGENT) : List.of();
+      case BERLINS_GATEWAYS -> isSeedMortal ? allOf(SEED, AGENT) : List.of();
+    };
+  }
+
+  private static List<List<Role>> oneOf(Role... roles) {
+    return Stream.of(roles).map(List::of).toList();
+  }
+
+  private static List<List<Role>> allOf(Role... roles) {
+    return List.of(List.of(roles));
+  }
+}

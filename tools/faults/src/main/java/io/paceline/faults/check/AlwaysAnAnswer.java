@@ -1,0 +1,159 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Reply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * 30 s after the last outage of a member, of a service's owners and of the path between them, that
+ * member's answer about the service is current and complete, whatever is broken elsewhere.
+ *
+ * <p>The path includes Consul if the member reads from it. It includes the link between the
+ * datacenters if the answer may have to come from there, which is while no local instance is
+ * certain. The link depends on the gateways, and on Consul if they read from it.
+ */
+final class AlwaysAnAnswer implements Guarantee {
+  private record Key(Observer observer, String service) {}
+
+  @Override
+  public String name() {
+    return "always an answer";
+  }
+
+  @Override
+  public Findings check(GroundTruth truth) {
+    AnswerTally tally = new AnswerTally(truth);
+    Map<Key, Promise> promises = new HashMap<>();
+    tally
+        .answers()
+        .filter(answer -> answer.observer().isMember())
+        .forEach(
+            answer ->
+                promises
+                    .computeIfAbsent(
+                        new Key(answer.observer(), answer.service()),
+                        key -> new Promise(truth, key))
+                    .judge(answer, tally));
+    return tally.findings();
+  }
+
+  /** What one client may expect about one service. */
+  private static final class Promise {
+    private final String datacenter;
+    private final List<Instance> instances;
+    private final List<Outage> ofMember = new ArrayList<>();
+    private final List<Outage> ofLink = new ArrayList<>();
+    private final Map<String, List<Outage>> ofOwners = new HashMap<>();
+
+    /** The times in which each instance has been healthy for so long that it must be known. */
+    private final List<Span> established = new ArrayList<>();
+
+    Promise(GroundTruth truth, Key key) {
+      datacenter = key.observer().datacenter();
+      ofMember.addAll(truth.disruptions(key.observer().host()));
+      if (truth.readsConsul(key.observer().host())) {
+        ofMember.addAll(truth.disruptions(Outage.CONSUL));
+      }
+      long settledMillis = truth.startOf(Phase.Kind.SETTLED);
+      instances = truth.instances(key.service());
+      for (Instance instance : instances) {
+        ofOwners.computeIfAbsent(instance.owner(), owner -> truth.disruptions(owner));
+        for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
+          long fromMillis =
+              healthy.fromMillis() <= settledMillis
+                  ? settledMillis
+                  : healthy.fromMillis() + Bounds.VISIBLE_MILLIS;
+          String reason =
+              instance + " has been healthy since " + Timeline.time(healthy.fromMillis());
+          established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
+        }
+      }
+      // A member knows which names the other datacenter has, so a cut concerns only those.
+      boolean isImported = !instances.stream().allMatch(this::isLocal);
+      truth.disruptions(Outage.WAN).stream()
+          .filter(outage -> isImported || outage.kind() != Outage.Kind.CUT_OFF)
+          .forEach(ofLink::add);
+      truth.gateways().forEach(gateway -> addGateway(truth, gateway));
+    }
+
+    /** While one gateway is away, the other one serves. Only the changes between them count. */
+    private void addGateway(GroundTruth truth, String gateway) {
+      for (Outage outage : truth.disruptions(gateway, Outage.linkOf(gateway))) {
+        if (outage.kind() == Outage.Kind.LOSSY) {
+          ofLink.add(outage);
+        } else {
+          ofLink.add(new Outage(outage.atMillis(), outage.atMillis(), gateway, outage.kind()));
+          ofLink.add(
+              new Outage(outage.untilMillis(), outage.untilMillis(), gateway, outage.kind()));
+        }
+      }
+      if (truth.readsConsul(gateway)) {
+        ofLink.addAll(truth.disruptions(Outage.CONSUL));
+      }
+    }
+
+    void judge(Answered answer, AnswerTally tally) {
+      if (!areOver(ofMember, answer)) {
+        return;
+      }
+      List<Span> due = due(answer);
+      boolean mustBeCurrent =
+          ofOwners.values().stream().allMatch(outages -> areOver(outages, answer))
+              && (due.stream().anyMatch(one -> isLocal(one.instance())) || areOver(ofLink, answer));
+      if (mustBeCurrent) {
+        tally.count(answer);
+      }
+      Reply.Kind kind = answer.reply().kind();
+      if (kind == Reply.Kind.CURRENT || kind == Reply.Kind.DENIED) {
+        requireComplete(answer, due, tally);
+      } else if (mustBeCurrent) {
+        tally.reject(answer, "the member, the owners and the path have had no outage for 30 s");
+      }
+    }
+
+    /** Returns the instances that nothing can have kept from the member. */
+    private List<Span> due(Answered answer) {
+      return established.stream()
+          .filter(span -> span.covers(answer))
+          .filter(
+              span -> areOver(ofOwners.getOrDefault(span.instance().owner(), List.of()), answer))
+          .filter(span -> isLocal(span.instance()) || areOver(ofLink, answer))
+          .toList();
+    }
+
+    /** An answer has the instances of one datacenter, and the local one comes first. */
+    private void requireComplete(Answered answer, List<Span> due, AnswerTally tally) {
+      boolean showsLocal = instances.stream().anyMatch(one -> isLocal(one) && shows(answer, one));
+      due.stream()
+          .filter(span -> !shows(answer, span.instance()))
+          .filter(span -> isLocal(span.instance()) || !showsLocal)
+          .findFirst()
+          .ifPresent(
+              span -> tally.reject(answer, "it is incomplete: " + span.reason(), span.instance()));
+    }
+
+    private boolean isLocal(Instance instance) {
+      return instance.datacenter().equals(datacenter);
+    }
+
+    private static boolean shows(Answered answer, Instance instance) {
+      return answer.reply().endpoints().stream().anyMatch(one -> one.port() == instance.port());
+    }
+
+    private static boolean areOver(List<Outage> outages, Answered answer) {
+      return outages.stream()
+          .noneMatch(
+              outage ->
+                  outage.atMillis() <= answer.untilMillis()
+                      && answer.atMillis() < outage.untilMillis() + Bounds.RECOVERY_MILLIS);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Outage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+
+/**
+ * The outages that no single fault causes, but that follow when faults overlap. A member that has
+ * lost most of its peers is outnumbered, and a datacenter that has lost all its gateways has lost
+ * the link.
+ */
+final class ImpliedOutages {
+  /** A peer with one of these outages sends no sign of its end, as a closed port would be. */
+  private static final Set<Outage.Kind> SILENT =
+      Set.of(Outage.Kind.PAUSED, Outage.Kind.CUT_OFF, Outage.Kind.LOSSY);
+
+  private record Interval(long fromMillis, long untilMillis) {}
+
+  private ImpliedOutages() {}
+
+  /**
+   * Returns the recorded outages together with those that they imply.
+   *
+   * @param datacenters the datacenter of each member
+   */
+  static List<Outage> addTo(
+      List<Outage> recorded, Map<String, String> datacenters, List<String> gateways) {
+    List<Outage> all = new ArrayList<>(recorded);
+    for (List<String> pool :
+        GroundTruth.index(datacenters.keySet().stream(), datacenters::get).values()) {
+      for (String member : pool) {
+        all.addAll(outnumbered(member, pool, recorded));
+      }
+      all.addAll(linkLost(pool.stream().filter(gateways::contains).toList(), all));
+    }
+    return all;
+  }
+
+  /**
+   * If the hosts of all lost peers refuse connections, the member has evidence that they have
+   * ended. Its doubt must then end too, so the outage has no length.
+   */
+  private static List<Outage> outnumbered(String member, List<String> pool, List<Outage> all) {
+    List<String> peers = pool.stream().filter(peer -> !peer.equals(member)).toList();
+    List<Outage> ofPeers =
+        all.stream()
+            .filter(one -> peers.contains(one.host()) && one.kind() != Outage.Kind.OVERFULL)
+            .toList();
+    List<Outage> silent = ofPeers.stream().filter(one -> SILENT.contains(one.kind())).toList();
+    int lostMin = Math.max(2, (peers.size() + 1) / 2); // the loss of one peer is always a crash
+    LongPredicate mostAreLost =
+        millis -> peers.stream().filter(peer -> isOut(peer, millis, ofPeers)).count() >= lostMin;
+    LongPredicate oneIsSilent = millis -> silent.stream().anyMatch(one -> lasts(one, millis));
+    List<Outage> outages = new ArrayList<>();
+    for (Interval lost : intervals(ofPeers, mostAreLost)) {
+      outages.add(new Outage(lost.fromMillis, lost.fromMillis, member, Outage.Kind.OUTNUMBERED));
+    }
+    for (Interval lost : intervals(ofPeers, mostAreLost.and(oneIsSilent))) {
+      outages.add(new Outage(lost.fromMillis, lost.untilMillis, member, Outage.Kind.OUTNUMBERED));
+    }
+    return outages;
+  }
+
+  private static List<Outage> linkLost(List<String> gateways, List<Outage> all) {
+    LongPredicate allAreOut =
+        millis ->
+            !gateways.isEmpty()
+                && gateways.stream()
+                    .allMatch(
+                        one -> isOut(one, millis, all) || isOut(Outage.linkOf(one), millis, all));
+    return intervals(all, allAreOut).stream()
+        .map(one -> new Outage(one.fromMillis, one.untilMillis, Outage.WAN, Outage.Kind.DOWN))
+        .toList();
+  }
+
+  private static boolean isOut(String host, long millis, List<Outage> outages) {
+    return outages.stream().anyMatch(one -> one.host().equals(host) && lasts(one, millis));
+  }
+
+  /** For its peers, a member's outage lasts until they have seen it alive again. */
+  private static boolean lasts(Outage outage, long millis) {
+    return !GroundTruth.isShortPause(outage)
+        && outage.atMillis() <= millis
+        && millis < outage.untilMillis() + Bounds.REJOIN_MILLIS;
+  }
+
+  /** Returns the times in which a condition holds that depends only on these outages. */
+  private static List<Interval> intervals(List<Outage> outages, LongPredicate condition) {
+    Set<Long> moments = new TreeSet<>();
+    for (Outage outage : outages) {
+      moments.add(outage.atMillis());
+      moments.add(outage.untilMillis() + Bounds.REJOIN_MILLIS);
+    }
+    List<Interval> intervals = new ArrayList<>();
+    Long fromMillis = null;
+    for (long moment : moments) {
+      boolean holds = condition.test(moment);
+      if (holds && fromMillis == null) {
+        fromMillis = moment;
+      } else if (!holds && fromMillis != null) {
+        // The bound after an outage already includes the time to rejoin.
+        long untilMillis = Math.max(fromMillis, moment - Bounds.REJOIN_MILLIS);
+        intervals.add(new Interval(fromMillis, untilMillis));
+        fromMillis = null;
+      }
+    }
+    return intervals;
+  }
+}

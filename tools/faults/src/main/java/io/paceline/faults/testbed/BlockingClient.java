@@ -1,0 +1,56 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Reply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Follows services with blocking queries, as a proxy does. As a {@link Lookup} it sends nothing,
+ * and returns what it believes. Its queries wait for longer than any bound, so a response that the
+ * agent fails to send shows as a wrong belief. Thread-safe.
+ */
+final class BlockingClient implements Lookup {
+  private static final Duration WAIT = Duration.ofMinutes(5);
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  private final LocalHttp http;
+  private final Map<String, Reply> beliefs = new ConcurrentHashMap<>();
+
+  BlockingClient(Machine machine) {
+    http = new LocalHttp(machine, Map.of(), WAIT.multipliedBy(2));
+  }
+
+  /** Starts a thread that follows one service, and passes on each response. */
+  void follow(String service, Background threads, Consumer<Reply> responses) {
+    threads.repeat(
+        "the blocking queries for " + service,
+        RETRY,
+        () -> {
+          Consumer<Reply> believe = responses.andThen(reply -> beliefs.put(service, reply));
+          try {
+            blockUntilError(service, believe);
+          } catch (IOException e) {
+            believe.accept(Reply.none(e.toString()));
+          }
+        });
+  }
+
+  private void blockUntilError(String service, Consumer<Reply> believe) throws IOException {
+    String index = "0";
+    while (!index.isEmpty()) {
+      LocalHttp.Response response =
+          http.get(
+              HealthQuery.path(service) + "&index=" + index + "&wait=" + WAIT.toSeconds() + "s");
+      believe.accept(HealthQuery.reply(response));
+      index = response.status() == 200 ? response.header().apply("X-Consul-Index") : "";
+    }
+  }
+
+  @Override
+  public Reply find(String service) {
+    return beliefs.getOrDefault(service, Reply.none("no response yet"));
+  }
+}

@@ -1,0 +1,86 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Observer.Api;
+import io.paceline.faults.history.Recorder;
+import io.paceline.faults.history.Reply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The clients that record answers. Each member has two that poll, and one that subscribes.
+ *
+ * <p>A member loads some services only on demand, so one client could hide a fault from another.
+ * Therefore one service of each datacenter is only polled, and one is only subscribed to.
+ *
+ * @param threads those that poll
+ * @param subscribers the threads that wait in blocking queries
+ */
+record Clients(Recorder recorder, Background threads, Background subscribers) {
+  /** A name that no instance ever has. No fault elsewhere may keep a member from denying it. */
+  static final String NO_SUCH_SERVICE = "nothing";
+
+  /** In this time, a client asks for each of its services once. */
+  private static final Duration CYCLE = Duration.ofSeconds(2);
+
+  void startAt(MemberHost member, List<String> services) {
+    Machine machine = member.machine();
+    List<String> polled = services.stream().filter(name -> !name.matches("db-.*-2")).toList();
+    List<String> followed = services.stream().filter(name -> !name.matches("db-.*-1")).toList();
+    poll(observer(machine, Api.DNS), new LocalDns(machine), polled);
+    if (member.daemon() instanceof EmbeddedDaemon embedded) {
+      poll(observer(machine, Api.JAVA), embedded, polled);
+      poll(observer(machine, Api.WATCH), embedded::watched, followed);
+    } else {
+      poll(observer(machine, Api.HTTP), member.daemon(), polled);
+      block(machine, followed);
+    }
+  }
+
+  private static Observer observer(Machine machine, Api api) {
+    return new Observer(machine.name(), machine.datacenter(), api);
+  }
+
+  private void block(Machine machine, List<String> services) {
+    Observer observer = observer(machine, Api.BLOCKING);
+    BlockingClient client = new BlockingClient(machine);
+    for (String service : services) {
+      client.follow(
+          service,
+          subscribers,
+          reply -> {
+            if (!threads.isCancelled()) { // otherwise the end of the run has broken the query
+              query(observer, asked -> reply, service);
+            }
+          });
+    }
+    poll(observer, client, services);
+  }
+
+  /** Starts a thread that asks for each service in turn. */
+  void poll(Observer observer, Lookup lookup, List<String> services) {
+    recorder.add(new Watching(recorder.nowMillis(), observer, services));
+    Iterator<String> next =
+        Stream.iterate(0, i -> (i + 1) % services.size()).map(services::get).iterator();
+    threads.repeat(
+        observer.toString(),
+        CYCLE.dividedBy(services.size()),
+        () -> query(observer, lookup, next.next()));
+  }
+
+  private void query(Observer observer, Lookup lookup, String service) {
+    long startMillis = recorder.nowMillis();
+    Reply reply;
+    try {
+      reply = lookup.find(service);
+    } catch (IOException e) {
+      reply = Reply.none(e.toString());
+    }
+    recorder.add(new Answered(startMillis, recorder.nowMillis(), observer, service, reply));
+  }
+}

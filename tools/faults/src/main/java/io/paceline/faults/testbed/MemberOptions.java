@@ -1,0 +1,159 @@
+package io.paceline.faults.testbed;
+
+import static io.paceline.faults.testbed.Testbed.BERLIN;
+import static io.paceline.faults.testbed.Testbed.PARIS;
+
+import io.paceline.faults.check.Bounds;
+import io.paceline.faults.testbed.MemberHost.Role;
+import io.paceline.testing.Secrets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The options with which the members start. An embedded member gets the same ones as an agent, as
+ * environment variables. They are computed for each start, because addresses change.
+ */
+record MemberOptions(
+    Set<Mode> modes,
+    GossipPool paris,
+    GossipPool berlin,
+    ConsulCluster consul,
+    WanCertificates certificates,
+    Path directory) {
+  private static final int GOSSIP_PORT = 7946;
+  private static final int WAN_PORT = 8302;
+
+  List<String> ofMember(GossipPool pool, Role role, Machine machine) throws IOException {
+    List<String> options = ofPool(pool, machine);
+    options.add("--join=" + String.join(",", seeds(pool, machine)));
+    if (modes.contains(Mode.STRICT_DNS)) {
+      options.addAll(
+          List.of(
+              "--dns-allow-stale=false",
+              "--dns-only-passing=true",
+              "--dns-service-ttl=*=5s",
+              "--dns-negative-ttl=5s"));
+    }
+    if (modes.contains(Mode.STATIC_LINKS)) {
+      options.add("--wan-import=*");
+      options.add("--wan-failover=" + other(pool).datacenter());
+    }
+    if (pool.datacenter().equals(PARIS)) {
+      options.addAll(ofConsulClient(role, machine));
+    }
+    if (role != Role.EMBEDDED && !modes.contains(Mode.ONE_DATACENTER)) {
+      options.addAll(ofGateway(pool, machine));
+    }
+    if (role != Role.EMBEDDED) {
+      options.addAll(ofAgent(pool, role, machine));
+    }
+    return options;
+  }
+
+  /** Returns the options that the twin has copied from the agents of Berlin. It has no seeds. */
+  List<String> ofTwin(Machine machine) {
+    List<String> options = ofPool(berlin, machine);
+    options.addAll(ofGateway(berlin, machine));
+    return options;
+  }
+
+  private List<String> ofPool(GossipPool pool, Machine machine) {
+    List<String> options = new ArrayList<>();
+    options.add("--node=" + machine.name());
+    options.add("--bind=" + machine.name() + ":" + GOSSIP_PORT); // its interface
+    options.add("--dc=" + pool.datacenter());
+    options.add("--data-dir=" + Machine.DATA);
+    options.add("--dns=127.0.0.1:" + LocalDns.PORT);
+    if (modes.contains(Mode.UNENCRYPTED) && pool.datacenter().equals(BERLIN)) {
+      options.addAll(
+          List.of("--allow-unencrypted=true", "--cluster=shop", "--allow=10.0.0.0/8,fd00::/16"));
+    } else {
+      options.add("--key-file=" + pool.keyFile());
+    }
+    return options;
+  }
+
+  private List<String> seeds(GossipPool pool, Machine machine) {
+    if (modes.contains(Mode.MDNS_SEED) && pool.datacenter().equals(BERLIN)) {
+      return List.of("mdns");
+    }
+    List<String> seeds = agentsOf(pool, GOSSIP_PORT, machine);
+    if (modes.contains(Mode.CONSUL_LAN) && pool.datacenter().equals(PARIS)) {
+      seeds.addAll(consul.gossipAddresses());
+    }
+    return seeds;
+  }
+
+  private List<String> agentsOf(GossipPool pool, int port, Machine caller) {
+    List<String> addresses = new ArrayList<>();
+    pool.agents().forEach(agent -> addresses.add(agent.machine().endpoint(port)));
+    if (modes.contains(Mode.DEAD_ADDRESSES)) {
+      addresses.add(Lan.endpoint(caller.lan().unusedAddress(), port));
+    }
+    return addresses;
+  }
+
+  private List<String> ofGateway(GossipPool pool, Machine machine) {
+    List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
+    options.add("--wan-join=" + String.join(",", agentsOf(other(pool), WAN_PORT, machine)));
+    options.add("--wan-export=*");
+    if (modes.contains(Mode.STATIC_LINKS)) {
+      options.add("--wan-join-only");
+    }
+    return options;
+  }
+
+  private List<String> ofAgent(GossipPool pool, Role role, Machine machine) throws IOException {
+    List<String> options = new ArrayList<>();
+    if (role == Role.SEED) {
+      options.add("--service-dir=" + ServiceFiles.of(machine, directory).folder());
+    } else {
+      options.add("--dns-update-key-file=" + secret(machine, "tsig", LocalDns.KEY_FILE));
+      options.add("--restart-grace=" + Bounds.RESTART_GRACE_MILLIS + "ms");
+    }
+    if (pool.datacenter().equals(BERLIN)) {
+      // One agent browses the type that the other publishes: it must not import those instances.
+      options.add("--mdns=" + machine.address());
+      options.add(role == Role.SEED ? "--mdns-browse=_ipp._tcp,_web._tcp" : "--mdns-publish=web");
+    }
+    return options;
+  }
+
+  private List<String> ofConsulClient(Role role, Machine machine) throws IOException {
+    List<String> options = new ArrayList<>(consul.clientOptions());
+    Path token = secret(machine, "token", ConsulCluster.MEMBER_TOKEN);
+    options.add("--consul-token-file=" + token);
+    if (role != Role.EMBEDDED) {
+      options.add("--consul-default-token-file=" + token);
+    }
+    options.add("--consul-max-stale=" + ConsulCluster.MAX_STALE_SECONDS + "s");
+    if (modes.contains(Mode.SOURCE_GOSSIP)) {
+      options.add("--catalog-source=gossip");
+    } else if (modes.contains(Mode.SOURCE_CONSUL)) {
+      options.add("--catalog-source=consul");
+    } else {
+      options.add("--consul-merge=" + ConsulCluster.SHARED_SERVICE);
+    }
+    if (modes.contains(Mode.CONSUL_LAN)) {
+      options.add("--consul-lan=true");
+    }
+    if (modes.contains(Mode.CONSUL_CONSISTENT)) {
+      options.add("--consul-consistency=consistent");
+    }
+    if (modes.contains(Mode.CONSUL_READ_ONLY)) {
+      options.add("--consul-register=false");
+    }
+    return options;
+  }
+
+  private GossipPool other(GossipPool pool) {
+    return pool.datacenter().equals(PARIS) ? berlin : paris;
+  }
+
+  private Path secret(Machine machine, String kind, String content) throws IOException {
+    return Secrets.write(directory.resolve(machine.name() + "." + kind), content);
+  }
+}

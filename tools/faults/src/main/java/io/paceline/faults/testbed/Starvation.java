@@ -1,0 +1,51 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Recorder;
+import io.paceline.testing.ProcessorWait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Records a pause for each time in which the kernel reports that a thread of a process was mostly
+ * waiting for a processor. A slow response is no such evidence: if it were, a hang in Paceline
+ * would excuse itself.
+ */
+record Starvation(Recorder recorder, Background threads) {
+  /** Half of the shortest time in which a member is declared dead. */
+  private static final Duration WINDOW = Duration.ofSeconds(2);
+
+  private static final double STARVED_SHARE = 0.75;
+
+  /**
+   * Starts a thread that watches one process.
+   *
+   * @param procFolder returns its folder in {@code /proc}, and throws while it is down
+   */
+  void watch(String host, Machine.Io<Path> procFolder) {
+    threads.repeat(
+        "the processor time of " + host,
+        Duration.ZERO,
+        () -> {
+          long fromMillis = recorder.nowMillis();
+          Outage pause = new Outage(fromMillis, fromMillis, host, Outage.Kind.PAUSED);
+          while (isStarvedInNextWindow(procFolder)) {
+            Outage longer = new Outage(fromMillis, recorder.nowMillis(), host, Outage.Kind.PAUSED);
+            recorder.replace(pause, longer);
+            pause = longer;
+          }
+        });
+  }
+
+  private boolean isStarvedInNextWindow(Machine.Io<Path> procFolder) {
+    try {
+      ProcessorWait wait = new ProcessorWait(List.of(procFolder.call()));
+      return threads.sleep(WINDOW) && wait.share() > STARVED_SHARE;
+    } catch (IOException down) { // which is recorded as an outage already
+      threads.sleep(WINDOW);
+      return false;
+    }
+  }
+}

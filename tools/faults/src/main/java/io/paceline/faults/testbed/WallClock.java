@@ -1,0 +1,45 @@
+package io.paceline.faults.testbed;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The time of day of one process. Linux has no namespace for it, so libfaketime adds an offset that
+ * it reads from a file. The monotonic clock stays right, as it does when NTP steps a real clock.
+ */
+record WallClock(Path file) {
+  /** Returns the arguments of {@code env} that make a program use this clock. */
+  List<String> environment() throws IOException {
+    if (!Files.exists(file)) {
+      setOffset(0);
+    }
+    return List.of(
+        "LD_PRELOAD=" + library(),
+        "FAKETIME_TIMESTAMP_FILE=" + file,
+        "FAKETIME_CACHE_DURATION=1",
+        "FAKETIME_DONT_FAKE_MONOTONIC=1",
+        "FAKETIME_FORCE_MONOTONIC_FIX=0", // with it, every timed wait of a JVM returns at once
+        "NO_FAKE_STAT=1");
+  }
+
+  void setOffset(int seconds) throws IOException {
+    Path draft = file.resolveSibling(file.getFileName() + ".draft");
+    Files.writeString(draft, (seconds < 0 ? "" : "+") + seconds + "\n");
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static Path library() throws IOException {
+    try (Stream<Path> architectures = Files.list(Path.of("/usr/lib"))) {
+      return architectures
+          .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
+          .filter(Files::exists)
+          .findFirst()
+          .orElseThrow(
+              () -> new IOException("libfaketime is missing: run .ci/install-peers faults"));
+    }
+  }
+}

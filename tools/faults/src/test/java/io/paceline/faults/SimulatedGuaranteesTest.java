@@ -1,0 +1,49 @@
+package io.paceline.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.check.Verdict;
+import io.paceline.faults.history.Fact;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks the guarantees about answers in the simulator, with the checker of the real runs. {@code
+ * -Dpaceline.seed=N} sets the first seed, and {@code -Dpaceline.rounds=N} the number of seeds.
+ * Every build runs the first seeds, and the extended suite fresh ones.
+ */
+@Randomized
+class SimulatedGuaranteesTest {
+  private static final int SEEDS = Suite.rounds(2, 500);
+
+  @Test
+  void the_guarantees_hold_for_three_members() {
+    check(3, Verdict::ofAnswers);
+  }
+
+  /** The bounds of the first two guarantees are those of three members. */
+  @Test
+  void the_answers_of_five_members_become_current_and_complete() {
+    check(5, Verdict::ofRecovery);
+  }
+
+  private static void check(int members, Function<List<Fact>, Verdict> checker) {
+    long fresh = ThreadLocalRandom.current().nextLong(1L << 40);
+    long first = Long.getLong("paceline.seed", Suite.EXTENDED.isRunning() ? fresh : 1);
+    System.out.println("guarantees of " + members + " members, from the seed " + first);
+    List<String> failures = new ArrayList<>();
+    for (long seed = first; seed < first + SEEDS; seed++) {
+      Verdict verdict = checker.apply(new SimulatedRun(seed, members).history());
+      if (!verdict.passed()) {
+        String timeline = verdict.timelines().stream().findFirst().orElse("");
+        failures.add("seed " + seed + "\n" + timeline + verdict.summary());
+      }
+    }
+    assertThat(failures).isEmpty();
+  }
+}

@@ -1,0 +1,291 @@
+package io.paceline.faults;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.faults.check.Bounds;
+import io.paceline.faults.history.Fact;
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Injected;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Recorder;
+import io.paceline.faults.history.Recorder.OpenOutage;
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import io.paceline.gossip.engine.Command;
+import io.paceline.simulator.NetworkOptions;
+import io.paceline.simulator.SeededRandom;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.SimulationOptions;
+import io.paceline.simulator.VirtualNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Records the history of one gossip cluster in the simulator, for the checker that also judges the
+ * real runs. The members are the production engines. As in a real run, the faults come in pairs
+ * that overlap, and each member is asked for each service all the time.
+ */
+final class SimulatedRun {
+  private static final String DATACENTER = "paris";
+  private static final String SHARED_SERVICE = "web";
+  private static final int ROUNDS = 4;
+  private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
+  private static final Duration CHURN_PAUSE = Duration.ofSeconds(13);
+  private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
+
+  /** The first four need a member's process, and the others need the network. */
+  private enum Kind {
+    KILL,
+    POWER_LOSS,
+    LEAVE,
+    PAUSE,
+    CUT,
+    DEAF,
+    MUTE,
+    PACKET_LOSS
+  }
+
+  private final SeededRandom random;
+  private final Simulation simulation;
+  private final Recorder recorder;
+  private final List<VirtualNode> nodes = new ArrayList<>();
+  private final List<String> services = new ArrayList<>(List.of(SHARED_SERVICE, "nothing"));
+
+  /** What each member registers whenever it starts. */
+  private final Map<Instance, VirtualNode> instances = new LinkedHashMap<>();
+
+  /** The member that each active fault of the network strikes. */
+  private final Map<VirtualNode, Kind> cuts = new HashMap<>();
+
+  private int ports;
+  private boolean isHealed;
+
+  SimulatedRun(long seed, int members) {
+    random = new SeededRandom(SeededRandom.mix(seed));
+    simulation =
+        new Simulation(
+            random.nextLong(),
+            SimulationOptions.lan()
+                .withChecks(SimulationOptions.Checks.NONE)
+                .withDataDirectories(true));
+    recorder = new Recorder(() -> simulation.now().toMillis());
+    for (int i = 1; i <= members; i++) {
+      nodes.add(simulation.addNode("n" + i));
+      services.add("db-n" + i);
+    }
+  }
+
+  /** Runs the seed, and returns what happened. */
+  List<Fact> history() {
+    for (VirtualNode node : nodes) {
+      recorder.add(new Addressed(0, node.name(), node.address().host()));
+      recorder.add(new Watching(0, observer(node), services));
+      start(node);
+      deploy(node, SHARED_SERVICE);
+      deploy(node, "db-" + node.name());
+    }
+    simulation.run(Duration.ofSeconds(10));
+    recorder.add(new Phase(recorder.nowMillis(), Phase.Kind.SETTLED));
+    repeat(QUERY_PAUSE, () -> nodes.stream().filter(node -> !node.isPaused()).forEach(this::query));
+    repeat(CHURN_PAUSE, this::churn);
+    for (int round = 0; round < ROUNDS; round++) {
+      simulation.run(round % 2 == 0 ? Duration.ofSeconds(5) : RECOVERY);
+      playPair();
+    }
+    isHealed = true;
+    recorder.add(new Phase(recorder.nowMillis(), Phase.Kind.HEALED));
+    simulation.run(RECOVERY);
+    return recorder.history();
+  }
+
+  private void playPair() {
+    Kind first = any(List.of(Kind.values()));
+    Kind second = any(List.of(Kind.values()));
+    VirtualNode victim = any(nodes);
+    boolean needSamePart = needsProcess(first) == needsProcess(second);
+    VirtualNode other =
+        any(nodes.stream().filter(one -> !needSamePart || !one.equals(victim)).toList());
+    Duration delay = Duration.ofMillis(random.nextInt(8_000));
+    Duration firstEnd = delay.plus(duration());
+    Duration secondEnd = delay.plus(duration());
+    inject(first, victim, firstEnd);
+    simulation.schedule(delay, () -> inject(second, other, secondEnd.minus(delay)));
+    simulation.run(firstEnd.compareTo(secondEnd) > 0 ? firstEnd : secondEnd);
+  }
+
+  private static boolean needsProcess(Kind kind) {
+    return kind.compareTo(Kind.PAUSE) <= 0;
+  }
+
+  /** Some faults last long enough for their partner's victim to recover meanwhile. */
+  private Duration duration() {
+    return Duration.ofMillis(random.nextInt(500, random.nextInt(4) == 0 ? 90_000 : 25_000));
+  }
+
+  private void inject(Kind kind, VirtualNode node, Duration time) {
+    recorder.add(
+        new Injected(recorder.nowMillis(), kind.name().toLowerCase(Locale.ROOT), node.name()));
+    Runnable repair =
+        switch (kind) {
+          case KILL -> stop(node, () -> node.crash(true), Outage.Kind.UNREACHABLE);
+          case POWER_LOSS -> stop(node, () -> node.crash(false), Outage.Kind.CUT_OFF);
+          case LEAVE ->
+              stop(node, () -> node.command(new Command.Leave()), Outage.Kind.UNREACHABLE);
+          case PAUSE -> pause(node);
+          case CUT, DEAF, MUTE -> cut(node, kind, List.of(node), Outage.Kind.CUT_OFF);
+          case PACKET_LOSS -> cut(node, kind, nodes, Outage.Kind.LOSSY);
+        };
+    simulation.schedule(time, repair);
+  }
+
+  private Runnable stop(VirtualNode node, Runnable end, Outage.Kind kind) {
+    OpenOutage outage = recorder.begin(node.name(), kind);
+    end.run();
+    Runnable endDown = node.isUp() ? () -> {} : recorder.begin(node.name(), Outage.Kind.DOWN)::end;
+    return () -> {
+      if (node.isUp()) { // its leave is still under way
+        node.crash(true);
+      }
+      endDown.run();
+      start(node);
+      outage.end();
+    };
+  }
+
+  private Runnable pause(VirtualNode node) {
+    OpenOutage outage = recorder.begin(node.name(), Outage.Kind.PAUSED);
+    node.pause();
+    return () -> {
+      node.resume();
+      outage.end();
+    };
+  }
+
+  private Runnable cut(VirtualNode node, Kind kind, List<VirtualNode> affected, Outage.Kind as) {
+    List<OpenOutage> outages =
+        affected.stream().map(one -> recorder.begin(one.name(), as)).toList();
+    cuts.put(node, kind);
+    applyCuts();
+    return () -> {
+      cuts.remove(node);
+      applyCuts();
+      outages.forEach(OpenOutage::end);
+    };
+  }
+
+  /** The simulator can only heal everything, so the cuts that go on are made again. */
+  private void applyCuts() {
+    simulation.heal();
+    simulation.network(
+        NetworkOptions.calm().withLoss(cuts.containsValue(Kind.PACKET_LOSS) ? 0.1 : 0));
+    for (VirtualNode from : nodes) {
+      for (VirtualNode to : nodes) {
+        if (isCut(from, Kind.MUTE) || isCut(to, Kind.DEAF)) {
+          simulation.block(from, to);
+        }
+      }
+    }
+  }
+
+  private boolean isCut(VirtualNode node, Kind direction) {
+    return cuts.get(node) == Kind.CUT || cuts.get(node) == direction;
+  }
+
+  /** All members are its seeds, as those are that a real member has stored. */
+  private void start(VirtualNode node) {
+    node.start(nodes.stream().map(VirtualNode::name).toList());
+    instances.forEach(
+        (instance, owner) -> {
+          if (owner.equals(node)) {
+            register(node, instance);
+          }
+        });
+  }
+
+  private void deploy(VirtualNode node, String service) {
+    Instance instance = new Instance(service, ++ports, node.name(), node.name(), DATACENTER);
+    instances.put(instance, node);
+    register(node, instance);
+    record(instance, Changed.State.HEALTHY, "it is registered");
+  }
+
+  private static void register(VirtualNode node, Instance instance) {
+    node.command(
+        new Command.Register(
+            ServiceInstance.builder(instance.service())
+                .node(node.name())
+                .id("i" + instance.port())
+                .port(instance.port())
+                .build()));
+  }
+
+  /** Replaces one instance of the shared service. */
+  private void churn() {
+    Instance old =
+        any(
+            instances.keySet().stream()
+                .filter(one -> one.service().equals(SHARED_SERVICE))
+                .toList());
+    VirtualNode node = simulation.node(old.owner());
+    if (!isHealed && responds(node)) {
+      instances.remove(old);
+      node.command(new Command.Deregister("i" + old.port()));
+      record(old, Changed.State.DEAD, "it was deregistered");
+      deploy(node, SHARED_SERVICE);
+    }
+  }
+
+  private void record(Instance instance, Changed.State state, String cause) {
+    recorder.add(new Changed(recorder.nowMillis(), instance, state, Notice.AT_ONCE, cause));
+  }
+
+  private void query(VirtualNode node) {
+    long nowMillis = recorder.nowMillis();
+    for (String service : services) {
+      Reply reply = responds(node) ? reply(node.catalog().service(service)) : Reply.none("down");
+      recorder.add(new Answered(nowMillis, nowMillis, observer(node), service, reply));
+    }
+  }
+
+  private static boolean responds(VirtualNode node) {
+    return node.isUp() && !node.isPaused() && node.localMember().status().isUp();
+  }
+
+  private static Reply reply(ServiceView view) {
+    String reason = view.freshness().reason();
+    List<Endpoint> endpoints =
+        view.entries().stream().map(one -> new Endpoint(one.address(), one.port())).toList();
+    return view.isUnknown()
+        ? Reply.unknown(reason)
+        : Reply.of(endpoints, !view.freshness().isCurrent(), reason);
+  }
+
+  private static Observer observer(VirtualNode node) {
+    return new Observer(node.name(), DATACENTER, Observer.Api.JAVA);
+  }
+
+  private void repeat(Duration pause, Runnable step) {
+    simulation.schedule(
+        pause,
+        () -> {
+          step.run();
+          repeat(pause, step);
+        });
+  }
+
+  private <T> T any(List<T> list) {
+    return list.get(random.nextInt(list.size()));
+  }
+}

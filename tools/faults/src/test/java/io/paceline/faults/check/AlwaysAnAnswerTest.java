@@ -1,0 +1,136 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
+import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.OWNER;
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.REMOTE;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
+import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
+import static io.paceline.faults.check.HandMadeHistory.shown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Configured;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AlwaysAnAnswerTest {
+  private final Guarantee guarantee = new AlwaysAnAnswer();
+
+  /** Paris has the members owner, peer and third. The last two are its gateways. */
+  private final HandMadeHistory history =
+      new HandMadeHistory()
+          .add(new Watching(0, OWNER, List.of("web")))
+          .add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()))
+          .add(new Configured(0, "peer", Configured.Part.GATEWAY))
+          .add(new Configured(0, "third", Configured.Part.GATEWAY));
+
+  @Test
+  void without_an_outage_only_a_current_answer_is_right() {
+    history.answers(PEER, SHOWN, 2).answers(PEER, STALE, 3).answers(PEER, UNKNOWN, 4);
+    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, DENIED, 6);
+
+    assertThat(history.violations(guarantee)).containsExactly(3, 4, 5, 6);
+  }
+
+  @Test
+  void it_resumes_30_seconds_after_an_outage_of_the_member_or_of_an_owner() {
+    history.outage(10, 20, "peer", Outage.Kind.DOWN).outage(60, 70, "owner", Outage.Kind.CUT_OFF);
+
+    assertThat(history.answers(PEER, UNKNOWN, 9, 10, 49, 50, 60, 99, 100).violations(guarantee))
+        .containsExactly(9, 50, 100);
+  }
+
+  @Test
+  void what_is_broken_elsewhere_is_no_excuse() {
+    history.outage(10, 90, "third", Outage.Kind.CUT_OFF);
+    history.outage(10, 90, Outage.WAN, Outage.Kind.CUT_OFF);
+    history.outage(10, 90, Outage.CONSUL, Outage.Kind.UNREACHABLE);
+
+    assertThat(history.answers(PEER, STALE, 20).violations(guarantee)).containsExactly(20);
+  }
+
+  @Test
+  void consul_is_on_the_path_of_a_member_that_reads_it_and_of_the_other_datacenter() {
+    history.add(new Configured(0, "peer", Configured.Part.READS_CONSUL));
+    history.outage(10, 20, Outage.CONSUL, Outage.Kind.UNREACHABLE);
+    history.answers(PEER, STALE, 48, 50).answers(REMOTE, STALE, 49, 51);
+
+    assertThat(history.violations(guarantee)).containsExactly(50, 51);
+  }
+
+  @Test
+  void a_cut_between_datacenters_does_not_excuse_doubt_about_a_name_that_neither_has() {
+    history.outage(10, 90, Outage.WAN, Outage.Kind.CUT_OFF).answers(REMOTE, UNKNOWN, 50);
+    history.add(new Answered(60_000, 60_001, REMOTE, "nothing", UNKNOWN));
+
+    assertThat(history.violations(guarantee)).containsExactly(60);
+  }
+
+  @Test
+  void one_gateway_must_be_replaced_but_the_loss_of_both_cuts_the_link() {
+    history.outage(10, 200, "third", Outage.Kind.DOWN);
+    history.outage(100, 200, Outage.linkOf("peer"), Outage.Kind.CUT_OFF);
+
+    assertThat(history.answers(REMOTE, STALE, 39, 40, 150).violations(guarantee))
+        .containsExactly(40);
+  }
+
+  @Test
+  void a_member_may_doubt_for_as_long_as_most_of_its_peers_are_silent() {
+    history.outage(10, 200, "peer", Outage.Kind.DOWN).outage(20, 200, "third", Outage.Kind.CUT_OFF);
+
+    assertThat(history.answers(OWNER, STALE, 19, 150, 229, 230).violations(guarantee))
+        .containsExactly(19, 230);
+  }
+
+  @Test
+  void its_doubt_must_end_if_their_processes_have_ended() {
+    history.outage(10, 200, "peer", Outage.Kind.DOWN).outage(20, 200, "third", Outage.Kind.DOWN);
+
+    assertThat(history.answers(OWNER, STALE, 49, 50).violations(guarantee)).containsExactly(50);
+  }
+
+  @Test
+  void a_current_answer_has_each_instance_that_has_been_healthy_for_30_seconds() {
+    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.answers(PEER, SHOWN, 39, 40);
+    history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 41);
+
+    assertThat(history.violations(guarantee)).containsExactly(40);
+  }
+
+  @Test
+  void the_outage_of_one_owner_does_not_excuse_the_lack_of_anothers_instance() {
+    history.change(0, new Instance("web", 81, "third", "third", "paris"), Changed.State.HEALTHY);
+    history.outage(10, 90, "third", Outage.Kind.DOWN).answers(PEER, SHOWN, 20);
+    history.answers(PEER, STALE, 21).answers(PEER, DENIED, 22);
+
+    assertThat(history.violations(guarantee)).containsExactly(22);
+  }
+
+  @Test
+  void a_local_instance_takes_the_place_of_the_remote_ones() {
+    history.change(10, new Instance("web", 81, "far", "far", "berlin"), Changed.State.HEALTHY);
+    history.answers(REMOTE, shown(new Endpoint("10.0.0.2", 81)), 20).answers(REMOTE, SHOWN, 39, 40);
+
+    assertThat(history.violations(guarantee)).containsExactly(40);
+  }
+
+  @Test
+  void a_run_in_which_it_never_applied_fails() {
+    history.outage(0, 90, Outage.ALL_HOSTS, Outage.Kind.PAUSED).answers(PEER, SHOWN, 20);
+
+    assertThat(history.check(guarantee).gaps())
+        .contains("it applied to only 0 answers of DNS at peer");
+  }
+}
