@@ -62,6 +62,15 @@
       </dependencies>
     </profile>
     <profile>
+      <id>retry</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.retry</groupId>
+          <artifactId>spring-retry</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>consul</id>
       <dependencies>
         <dependency>

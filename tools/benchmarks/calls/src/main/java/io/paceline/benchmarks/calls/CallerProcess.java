@@ -18,7 +18,15 @@ record CallerProcess(ChildProcess process, CallLog log) {
    * @param threads the limit of concurrent calls
    * @param timeout of one call, in whole seconds
    */
-  record Load(int rate, int threads, Duration timeout) {}
+  record Load(int rate, int threads, Duration timeout) {
+    /** Returns the options of the JVM by which {@code CallLoad} learns of this load. */
+    List<String> properties() {
+      return List.of(
+          "-Dload.rate=" + rate,
+          "-Dload.threads=" + threads,
+          "-Dload.timeout=" + timeout.toSeconds());
+    }
+  }
 
   /** The caller's rate rises for 5 s. */
   private static final Duration WARM_UP = Duration.ofSeconds(6);
@@ -27,12 +35,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
   static CallerProcess start(ProcessGroup group, Load load, List<String> arguments)
       throws IOException {
     CallLog log = new CallLog();
-    List<String> command =
-        java(
-            "-Dload.rate=" + load.rate,
-            "-Dload.threads=" + load.threads,
-            "-Dload.timeout=" + load.timeout.toSeconds(),
-            arguments);
+    List<String> command = java(load.properties(), arguments);
     return new CallerProcess(group.start("caller", command, log), log);
   }
 

@@ -1,13 +1,16 @@
 package io.paceline.benchmarks.calls;
 
 import static io.paceline.benchmarks.calls.Contestant.CONSUL;
+import static io.paceline.benchmarks.calls.Contestant.CONSUL_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.EUREKA;
+import static io.paceline.benchmarks.calls.Contestant.EUREKA_TUNED;
+import static io.paceline.benchmarks.calls.Contestant.HAPROXY;
+import static io.paceline.benchmarks.calls.Contestant.HAPROXY_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.HAZELCAST;
 import static io.paceline.benchmarks.calls.Contestant.JGROUPS;
 import static io.paceline.benchmarks.calls.Contestant.PACELINE;
 import static io.paceline.benchmarks.calls.Contestant.SERF;
 
-import io.paceline.benchmarks.calls.OutageTrial.Timeline;
 import io.paceline.benchmarks.calls.PacelineCrashes.Victim;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command: runs each trial for each of its systems, and prints the table. */
+/** The command: runs each trial for each of its systems, and prints the tables. */
 @Command(name = "tools/benchmarks/calls/run", showDefaultValues = true, sortOptions = false)
 public final class CallsBenchmark implements Callable<Integer> {
   /** A trial, and the systems that take part in it. */
@@ -31,8 +34,9 @@ public final class CallsBenchmark implements Callable<Integer> {
   enum Trial {
     CRASH(PACELINE, HAZELCAST, JGROUPS, SERF),
     AGENT(PACELINE),
-    OUTAGE(PACELINE, EUREKA, CONSUL),
-    ROLLING(PACELINE, EUREKA, CONSUL);
+    FAULTS(PACELINE, EUREKA, EUREKA_TUNED, CONSUL, CONSUL_TUNED, HAPROXY, HAPROXY_TUNED),
+    BAD(PACELINE, CONSUL_TUNED, HAPROXY_TUNED),
+    ROLLING(PACELINE);
 
     private final List<Contestant> systems;
 
@@ -44,15 +48,15 @@ public final class CallsBenchmark implements Callable<Integer> {
   /** Of each client. On two cores, the CPU limits the rate before this does. */
   private static final int ROLLING_RATE = 2_000;
 
-  private static final int RIVAL_ROLLING_RATE = 500;
-
-  @Option(names = "--rows", split = ",", description = "crash, agent, outage, rolling")
+  @Option(names = "--rows", split = ",", description = "crash, agent, faults, bad, rolling")
   Set<Trial> trials = EnumSet.allOf(Trial.class);
 
   @Option(
       names = "--systems",
       split = ",",
-      description = "paceline, hazelcast, jgroups, serf, eureka, consul")
+      description =
+          "paceline, hazelcast, jgroups, serf, eureka, eureka_tuned, consul, consul_tuned,"
+              + " haproxy, haproxy_tuned")
   Set<Contestant> systems = EnumSet.allOf(Contestant.class);
 
   @Option(names = "--kills", description = "of embedded members")
@@ -64,11 +68,20 @@ public final class CallsBenchmark implements Callable<Integer> {
   @Option(names = "--rival-kills", description = "of each rival's members")
   int rivalKills = 3;
 
-  @Option(names = "--window", description = "seconds of calls after the stop, and after the kill")
-  int windowSeconds = 20;
+  @Option(names = "--rounds", description = "of seven faults each, for Paceline")
+  int rounds = 3;
 
-  @Option(names = "--calls", description = "Paceline's rolling restart goes on until so many")
-  int calls = 1_000_000;
+  @Option(names = "--rival-rounds", description = "of seven faults each, for each rival")
+  int rivalRounds = 1;
+
+  @Option(
+      names = "--seed",
+      description = "of the faults",
+      showDefaultValue = CommandLine.Help.Visibility.NEVER)
+  long seed = System.currentTimeMillis();
+
+  @Option(names = "--restarts", description = "in the rolling restart")
+  int restarts = 24;
 
   @Option(names = "--chart", description = "the SVG file to write")
   Path chart = Path.of("tools/benchmarks/calls/target/failed-calls.svg");
@@ -82,10 +95,11 @@ public final class CallsBenchmark implements Callable<Integer> {
   @Mixin Installation programs = new Installation();
 
   private final CallsReport report = new CallsReport();
+  private final FaultReport faultReport = new FaultReport();
 
   private CallsBenchmark() {}
 
-  /** Exits with 1 if a trial could not be completed; the table has the others. */
+  /** Exits with 1 if a trial could not be completed; the tables have the others. */
   public static void main(String[] args) {
     System.exit(
         new CommandLine(new CallsBenchmark())
@@ -96,7 +110,7 @@ public final class CallsBenchmark implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Path logs = Files.createTempDirectory(Files.createDirectories(directory), "");
-    System.err.println("logs: " + logs);
+    System.err.println("logs: " + logs + ", seed: " + seed);
     boolean complete = true;
     for (Trial trial : trials) {
       for (Contestant system : trial.systems) {
@@ -105,9 +119,9 @@ public final class CallsBenchmark implements Callable<Integer> {
         }
       }
     }
-    System.out.print(report.table());
-    if (report.hasChart()) {
-      report.writeChart(chart);
+    System.out.print(faultReport.tables() + report.table());
+    if (faultReport.hasChart()) {
+      faultReport.writeChart(chart);
       System.err.println("chart: " + chart);
     }
     return complete ? 0 : 1;
@@ -121,8 +135,9 @@ public final class CallsBenchmark implements Callable<Integer> {
       switch (trial) {
         case CRASH -> crash(system, group);
         case AGENT -> agent(group);
-        case OUTAGE -> outage(system, group);
-        case ROLLING -> rolling(system, group);
+        case FAULTS -> faults(system, group);
+        case BAD -> bad(system, group);
+        case ROLLING -> rolling(group);
       }
       return true;
     } catch (Exception e) {
@@ -154,28 +169,30 @@ public final class CallsBenchmark implements Callable<Integer> {
         "an application behind an agent", PACELINE, CrashTrial.run(subject, agentKills));
   }
 
-  private void outage(Contestant system, ProcessGroup group) throws Exception {
-    Timeline timeline = OutageTrial.run(spring(system, group), Duration.ofSeconds(windowSeconds));
-    System.err.print(
-        CallsReport.details(timeline.between(timeline.freeze().sentNanos(), Long.MAX_VALUE)));
-    report.addOutages(system, timeline);
+  private void faults(Contestant system, ProcessGroup group) throws Exception {
+    try (RoutedNetwork network = new RoutedNetwork()) {
+      Shop shop = new Shop(system, FaultTrial.INSTANCES, network, group, programs);
+      FaultTrial.Result result =
+          new FaultTrial(shop, network, seed).run(system == PACELINE ? rounds : rivalRounds);
+      for (FaultTrial.Fault fault : result.faults()) {
+        System.err.println(fault.kind().label() + " " + fault.ports());
+        System.err.print(CallsReport.details(fault.calls()));
+      }
+      faultReport.add(system, result);
+    }
   }
 
-  private void rolling(Contestant system, ProcessGroup group) throws Exception {
-    RollingRestart rolling =
-        system == PACELINE
-            ? RollingRestart.paceline(group, programs, ROLLING_RATE)
-            : RollingRestart.rival(spring(system, group), RIVAL_ROLLING_RATE);
-    RollingRestart.Result result = rolling.run(rolling.round(), system == PACELINE ? calls : 0);
+  private void bad(Contestant system, ProcessGroup group) throws Exception {
+    try (RoutedNetwork network = new RoutedNetwork()) {
+      Shop shop = new Shop(system, BadInstanceTrial.INSTANCES, network, group, programs);
+      faultReport.add(system, BadInstanceTrial.run(shop));
+    }
+  }
+
+  private void rolling(ProcessGroup group) throws Exception {
+    RollingRestart.Result result =
+        RollingRestart.start(group, programs, ROLLING_RATE).run(restarts);
     System.err.print(CallsReport.details(result.calls()));
-    report.addRestarts(system, result);
-  }
-
-  private SpringSetup spring(Contestant system, ProcessGroup group) throws Exception {
-    return switch (system) {
-      case EUREKA -> SpringSetup.eureka(group, programs);
-      case CONSUL -> SpringSetup.consul(group, programs);
-      default -> SpringSetup.paceline(group, List.of());
-    };
+    report.addRestarts(PACELINE, result);
   }
 }

@@ -1,21 +1,53 @@
 package io.paceline.benchmarks.calls;
 
-/** The systems that are compared, in the order of the columns. */
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/** The systems that are compared, in the order of the tables. */
+@SuppressWarnings("ImmutableEnumChecker") // List.of
 enum Contestant {
   PACELINE("Paceline"),
   HAZELCAST("Hazelcast"),
   JGROUPS("JGroups"),
   SERF("serf"),
   EUREKA("Eureka"),
-  CONSUL("Consul");
+  EUREKA_TUNED("Eureka, tuned", "spring-tuned.properties", "eureka-tuned.properties"),
+  CONSUL("Consul"),
+  CONSUL_TUNED("Consul, tuned", "spring-tuned.properties", "consul-tuned.properties"),
+  HAPROXY("HAProxy"),
+  HAPROXY_TUNED("HAProxy, tuned", "haproxy-tuned.cfg", "haproxy-tuned.properties");
 
   private final String label;
+  private final List<String> tuningFiles;
 
-  Contestant(String label) {
+  Contestant(String label, String... tuningFiles) {
     this.label = label;
+    this.tuningFiles = List.of(tuningFiles);
   }
 
   String label() {
     return label;
+  }
+
+  /** Returns the settings in the tuning files whose names end with this text, one for each line. */
+  List<String> tuning(String suffix) {
+    return tuningFiles.stream()
+        .filter(name -> name.endsWith(suffix))
+        .flatMap(name -> resource("/tuning/" + name).lines())
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .toList();
+  }
+
+  private static String resource(String name) {
+    try (InputStream in =
+        Objects.requireNonNull(Contestant.class.getResourceAsStream(name), name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

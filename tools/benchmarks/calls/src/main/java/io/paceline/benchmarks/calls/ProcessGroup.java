@@ -1,6 +1,7 @@
 package io.paceline.benchmarks.calls;
 
 import io.paceline.testing.ChildProcess;
+import io.paceline.testing.IsolatedHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class ProcessGroup implements AutoCloseable {
   private final Thread onInterrupt = new Thread(() -> processes.forEach(ChildProcess::kill));
 
   ProcessGroup(Path directory) throws IOException {
-    this.directory = Files.createDirectories(directory);
+    this.directory = Files.createDirectories(directory).toAbsolutePath();
     Runtime.getRuntime().addShutdownHook(onInterrupt);
   }
 
@@ -71,6 +72,14 @@ final class ProcessGroup implements AutoCloseable {
       throws IOException {
     ChildProcess process =
         ChildProcess.start(new ProcessBuilder(command), file(name + ".log"), reader);
+    processes.add(process);
+    return process;
+  }
+
+  /** Starts a process on a host whose working directory is the root, so paths must be absolute. */
+  ChildProcess start(IsolatedHost host, String name, List<String> command, Predicate<String> reader)
+      throws IOException {
+    ChildProcess process = host.start(command, file(name + ".log"), reader);
     processes.add(process);
     return process;
   }

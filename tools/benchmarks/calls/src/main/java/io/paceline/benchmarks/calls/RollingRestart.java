@@ -7,7 +7,7 @@ import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.apps.FourClients;
 import io.paceline.benchmarks.calls.apps.GrpcStock;
 import io.paceline.benchmarks.calls.apps.PlainWebServer;
-import io.paceline.benchmarks.calls.apps.SpringCaller;
+import io.paceline.benchmarks.calls.apps.SpringOrders;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -63,8 +63,8 @@ final class RollingRestart {
   }
 
   /**
-   * Starts Paceline's deployment. Each way to drain has a service of its own, so that the time
-   * which the drain allows for HAProxy cannot cover for the others.
+   * Starts the deployment. Each way to drain has a service of its own, so that the time which the
+   * drain allows for HAProxy cannot cover for the others.
    *
    * <ul>
    *   <li>{@code orders}: Spring applications, called by Spring and by the JDK's client
@@ -74,11 +74,12 @@ final class RollingRestart {
    *
    * @param rate calls per second of each of the four clients
    */
-  static RollingRestart paceline(ProcessGroup group, Installation programs, int rate)
+  static RollingRestart start(ProcessGroup group, Installation programs, int rate)
       throws Exception {
     List<TrialAgent> agents = new ArrayList<>();
     List<ServerProcess> stock = new ArrayList<>();
     List<ServerProcess> web = new ArrayList<>();
+    List<ServerProcess> orders = new ArrayList<>();
     for (int i = 0; i < INSTANCES; i++) {
       agents.add(TrialAgent.start(group, programs.jar, agents));
     }
@@ -86,14 +87,20 @@ final class RollingRestart {
     for (int i = 0; i < INSTANCES; i++) {
       stock.add(start(group, GrpcStock.class, Ports.free(), seeds.get(i)));
       web.add(start(group, PlainWebServer.class));
+      orders.add(startOrders(group, seeds));
     }
-    SpringSetup spring = SpringSetup.paceline(group, seeds);
-    List<ServerProcess> orders = spring.startOrders(INSTANCES);
     int proxy = Ports.free();
     for (ServerProcess instance : stock) {
       instance.process().awaitOutput(ProcessGroup.READY);
     }
-    CallerProcess caller = spring.startCaller(FourClients.class, load(rate), "--proxy=" + proxy);
+    CallerProcess caller =
+        CallerProcess.start(
+            group,
+            load(rate),
+            command(
+                spring(FourClients.class, "caller", seeds),
+                "--spring.main.web-application-type=none",
+                "--proxy=" + proxy));
 
     RollingRestart rolling = new RollingRestart(caller);
     List<Integer> ports = new ArrayList<>();
@@ -118,22 +125,22 @@ final class RollingRestart {
     return rolling;
   }
 
-  /** Starts a rival's deployment: only Spring applications, and its server is not restarted. */
-  static RollingRestart rival(SpringSetup spring, int rate) throws Exception {
-    List<ServerProcess> instances = spring.startOrders(INSTANCES);
-    for (ServerProcess orders : instances) {
-      spring.awaitRegistered(orders);
-    }
-    RollingRestart rolling = new RollingRestart(spring.startCaller(SpringCaller.class, load(rate)));
-    rolling.caller.warmUp(instances.stream().map(ServerProcess::port).toList());
-    for (ServerProcess orders : instances) {
-      rolling.turns.add(
-          () -> {
-            restart(orders.process());
-            spring.awaitRegistered(orders);
-          });
-    }
-    return rolling;
+  private static ServerProcess startOrders(ProcessGroup group, List<String> seeds)
+      throws IOException {
+    int port = Ports.free();
+    List<String> command =
+        java(spring(SpringOrders.class, "orders", seeds), "--server.port=" + port);
+    return new ServerProcess(group.start("orders-" + port, command), port);
+  }
+
+  private static List<String> spring(Class<?> main, String name, List<String> seeds) {
+    return List.of(
+        "-cp",
+        Installation.OWN_CLASS_PATH,
+        main.getName(),
+        "--spring.application.name=" + name,
+        "--paceline.bind=127.0.0.1:" + Ports.free(),
+        "--paceline.join=" + String.join(",", seeds));
   }
 
   /** With eight threads for each client, a start got too little of the two cores. */
@@ -146,12 +153,11 @@ final class RollingRestart {
     return turns.size();
   }
 
-  /** Restarts until both numbers are reached, and ends the calls. */
-  Result run(int restartsMin, int callsMin) throws Exception {
+  /** Makes so many restarts, and ends the calls. */
+  Result run(int restarts) throws Exception {
     long began = System.nanoTime();
-    int restarts = 0;
-    while (restarts < restartsMin || since(began, caller.log().after(0)).size() < callsMin) {
-      turns.get(restarts++ % turns.size()).run();
+    for (int i = 0; i < restarts; i++) {
+      turns.get(i % turns.size()).run();
     }
     return new Result(since(began, caller.finish()), restarts);
   }

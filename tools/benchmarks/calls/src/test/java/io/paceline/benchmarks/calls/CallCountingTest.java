@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.benchmarks.calls.CallLog.Call;
-import io.paceline.benchmarks.calls.OutageTrial.Signal;
-import io.paceline.benchmarks.calls.OutageTrial.Timeline;
+import io.paceline.benchmarks.calls.FaultTrial.Fault;
+import io.paceline.benchmarks.calls.FaultTrial.Kind;
 import io.paceline.benchmarks.calls.apps.CallLoad;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,10 +20,6 @@ import org.junit.jupiter.api.Test;
 /** The benchmark counts failures when there are some. */
 class CallCountingTest {
   private static final long MILLI = 1_000_000;
-  private static final int FROZEN = 1;
-  private static final int STOPPED = 2;
-  private static final int KILLED = 3;
-  private static final int HEALTHY = 4;
 
   @Test
   void every_call_reaches_the_log_with_its_instance_and_its_error() throws Exception {
@@ -56,35 +52,32 @@ class CallCountingTest {
   }
 
   @Test
-  void the_table_attributes_each_failure_to_its_signal() {
-    CallsReport report = new CallsReport();
-    report.addOutages(
-        Contestant.PACELINE,
-        timeline(call(1, FROZEN, "timeout"), call(2, HEALTHY, ""), call(30_010, KILLED, "reset")));
-    report.addOutages(
-        Contestant.EUREKA,
-        timeline(
-            call(1, FROZEN, "timeout"),
-            call(32_000, STOPPED, "refused"),
-            call(30_030, KILLED, "refused"),
-            call(39_900, KILLED, "refused")));
+  void a_call_that_two_instances_print_counts_as_executed_twice() {
+    ExecutionLog log = new ExecutionLog();
+    assertThat(List.of("executed 1", "executed 2", "checked", "executed 1")).allMatch(log);
+    assertThat(log.test("a line of a library")).isFalse();
 
-    assertThat(report.table().lines().skip(2))
-        .containsExactly(
-            "| calls lost by `kill -9`: in flight | 1 | 0 | 0.0 |",
-            "| calls lost by `kill -9`: sent later | 0 | 2, for more than 10 s | ∞ |",
-            "| calls lost by SIGTERM | 0 | 1, for 12.0 s | ∞ |",
-            "| calls sent to a frozen instance, one of four, in 10 s"
-                + " | 50.00 % (1 of 2) | 100.00 % (1 of 1) | 2.0 |");
+    assertThat(log.calls()).isEqualTo(2);
+    assertThat(log.repetitions()).isOne();
+    assertThat(log.healthChecks()).isOne();
   }
 
-  private static Timeline timeline(Call... calls) {
-    return new Timeline(
-        List.of(calls),
-        new Signal(FROZEN, 0, 0),
-        new Signal(STOPPED, 20_000 * MILLI, 20_000 * MILLI),
-        new Signal(KILLED, 30_000 * MILLI, 30_020 * MILLI),
-        40_000 * MILLI);
+  @Test
+  void the_tables_tell_calls_in_flight_from_later_ones_and_show_the_cost_of_tuning() {
+    List<Call> calls =
+        List.of(call(9, 1, "reset"), call(11, 1, "timeout"), call(12, 2, ""), call(9_000, 1, ""));
+    List<Fault> faults =
+        List.of(
+            new Fault(Kind.KILL, List.of(1), 10 * MILLI, calls),
+            new Fault(Kind.KILL, List.of(1), 10 * MILLI, List.of()),
+            new Fault(Kind.HALF_SILENT, List.of(1), 10 * MILLI, calls));
+    FaultReport report = new FaultReport();
+    report.add(Contestant.CONSUL_TUNED, new FaultTrial.Result(faults, 3, 16, 80));
+
+    assertThat(report.tables().lines())
+        .contains(
+            "| Consul, tuned | 1.0 (0.5) |  |  |  |  |  | 2.0 (1.0) |  |",
+            "| Consul, tuned | 3 | 4 of 8 | 3 | 50.0 % | 14 | 16.0 | 80 |");
   }
 
   private static Call call(long millis, int port, String error) {

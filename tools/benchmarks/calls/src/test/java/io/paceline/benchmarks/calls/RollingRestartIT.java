@@ -17,8 +17,8 @@ class RollingRestartIT {
     Path logs = Files.createTempDirectory(Path.of("target"), "rolling-restart-");
 
     try (ProcessGroup group = new ProcessGroup(logs)) {
-      RollingRestart rolling = RollingRestart.paceline(group, programs, 50);
-      RollingRestart.Result result = rolling.run(rolling.round() / 2, 0);
+      RollingRestart rolling = RollingRestart.start(group, programs, 50);
+      RollingRestart.Result result = rolling.run(rolling.round() / 2);
 
       assertThat(result.failures().size())
           .as("failed calls; the logs are in %s%n%s", logs, CallsReport.details(result.calls()))

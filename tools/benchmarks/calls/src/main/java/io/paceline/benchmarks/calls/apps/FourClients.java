@@ -45,7 +45,8 @@ public final class FourClients {
   }
 
   private static CallLoad.Client jdk(ServiceCatalog catalog) {
-    HttpClient client = DiscoveryHttpClient.wrap(SpringCaller.httpClient(), catalog);
+    HttpClient client =
+        DiscoveryHttpClient.wrap(SpringCaller.httpClient(SpringCaller.TIMEOUT), catalog);
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
             .POST(BodyPublishers.noBody())

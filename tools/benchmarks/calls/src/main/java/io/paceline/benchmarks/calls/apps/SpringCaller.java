@@ -1,8 +1,11 @@
 package io.paceline.benchmarks.calls.apps;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -10,13 +13,14 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 /**
  * A Spring application that calls {@code orders} with a load-balanced {@link RestClient}. It finds
- * the instances in the registry whose starter is on the class path. The calls are POSTs, which no
- * HTTP client repeats on its own.
+ * the instances in the registry whose starter is on the class path. The calls are POSTs, which the
+ * JDK's client does not repeat on its own, and each has another number as its body.
  */
 @EnableAutoConfiguration
 public final class SpringCaller {
@@ -27,9 +31,9 @@ public final class SpringCaller {
   /** The same HTTP client for every registry; otherwise its starter would choose one. */
   @Bean
   @LoadBalanced
-  RestClient.Builder balanced() {
-    var factory = new JdkClientHttpRequestFactory(httpClient());
-    factory.setReadTimeout(TIMEOUT);
+  RestClient.Builder balanced(Environment settings) {
+    var factory =
+        factory(settings.getProperty("caller.connect-timeout", Duration.class, TIMEOUT), TIMEOUT);
     return RestClient.builder()
         .requestFactory(
             (uri, method) -> {
@@ -45,23 +49,44 @@ public final class SpringCaller {
     return RestClient.builder();
   }
 
-  static HttpClient httpClient() {
+  /** For Spring's health-check supplier, which checks the instances one after the other. */
+  @Bean
+  RestClient healthChecks(Environment settings) {
+    Duration timeout = settings.getProperty("caller.check-timeout", Duration.class, TIMEOUT);
+    return RestClient.builder().requestFactory(factory(timeout, timeout)).build();
+  }
+
+  private static JdkClientHttpRequestFactory factory(Duration connect, Duration read) {
+    var factory = new JdkClientHttpRequestFactory(httpClient(connect));
+    factory.setReadTimeout(read);
+    return factory;
+  }
+
+  static HttpClient httpClient(Duration connectTimeout) {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(TIMEOUT)
+        .connectTimeout(connectTimeout)
         .build();
   }
 
   static CallLoad.Client client(ApplicationContext context) {
     RestClient rest = context.getBean("balanced", RestClient.Builder.class).build();
+    String url = "http://orders" + context.getEnvironment().getProperty("caller.path", "/");
+    AtomicLong ids = new AtomicLong();
     return ports -> {
       PORTS.set(ports);
-      rest.post().uri("http://orders/").retrieve().body(String.class);
+      String id = Long.toString(ids.incrementAndGet());
+      String responder = rest.post().uri(url).body(id).retrieve().body(String.class);
+      ports.accept(Integer.parseInt(requireNonNull(responder))); // a proxy hides it otherwise
     };
   }
 
-  /** The arguments are Spring's properties; {@link CallLoad} describes the output. */
+  /**
+   * The arguments are Spring's properties; {@link CallLoad} describes the output. The process stays
+   * after its last call, so that its idle traffic can be measured.
+   */
   public static void main(String[] args) throws Exception {
     CallLoad.runProcess(Map.of("Spring", client(SpringApplication.run(SpringCaller.class, args))));
+    Thread.currentThread().join();
   }
 }

@@ -1,31 +1,87 @@
 package io.paceline.benchmarks.calls.apps;
 
-import org.springframework.beans.factory.annotation.Value;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A Spring application. It registers with the registry whose starter is on the class path. */
+/**
+ * A Spring application that answers each call with its port. It registers with the registry whose
+ * starter is on the class path.
+ */
 @EnableAutoConfiguration
 @RestController
 public final class SpringOrders {
+  private final ApplicationContext context;
   private final String port;
+  private final boolean prints;
+  private final Path badMarker;
+  private final Duration stopDelay;
 
-  SpringOrders(@Value("${server.port}") String port) {
-    this.port = port;
+  private volatile boolean isStopping;
+
+  SpringOrders(ApplicationContext context, Environment settings) {
+    this.context = context;
+    this.port = settings.getRequiredProperty("server.port");
+    this.prints = settings.getProperty("orders.print", Boolean.class, false);
+    this.badMarker = Path.of(settings.getProperty("orders.bad-marker", "bad"));
+    this.stopDelay = settings.getProperty("orders.stop-delay", Duration.class, Duration.ZERO);
   }
 
+  /** The line is in the pipe before the response is sent, so a kill cannot hide an execution. */
   @PostMapping("/")
-  String order() {
+  String order(@RequestBody(required = false) String id) {
+    print("executed " + id);
     return port;
   }
 
-  /** For Consul's check. Actuator would slow down every start and every call. */
+  @PostMapping("/slow")
+  String slow() throws InterruptedException {
+    Thread.sleep(Files.exists(badMarker) ? 200 : 2);
+    return port;
+  }
+
+  @PostMapping("/rejecting")
+  ResponseEntity<String> rejecting() throws InterruptedException {
+    if (Files.exists(badMarker)) {
+      return ResponseEntity.status(HttpStatus.TOO_MANY_REQUESTS).body(port);
+    }
+    Thread.sleep(2);
+    return ResponseEntity.ok(port);
+  }
+
+  /** For the rivals' checks. Actuator would slow down every start and every call. */
   @GetMapping("/actuator/health")
-  String health() {
-    return "UP";
+  ResponseEntity<String> health() {
+    print("checked");
+    return ResponseEntity.status(isStopping ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.OK)
+        .build();
+  }
+
+  /** A part of the rivals' tuning, like a {@code preStop} hook of Kubernetes. */
+  @EventListener
+  void beforeStop(ContextClosedEvent event) throws InterruptedException {
+    if (event.getApplicationContext().equals(context)) {
+      isStopping = true;
+      Thread.sleep(stopDelay.toMillis());
+    }
+  }
+
+  private void print(String line) {
+    if (prints) {
+      System.out.println(line);
+    }
   }
 
   /** The arguments are Spring's properties. */

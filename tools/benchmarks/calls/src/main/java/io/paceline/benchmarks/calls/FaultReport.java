@@ -1,0 +1,164 @@
+package io.paceline.benchmarks.calls;
+
+import static io.paceline.simulator.report.MarkdownTable.number;
+
+import io.paceline.benchmarks.calls.CallLog.Call;
+import io.paceline.benchmarks.calls.FaultTrial.Fault;
+import io.paceline.benchmarks.calls.FaultTrial.Kind;
+import io.paceline.simulator.report.LineChart;
+import io.paceline.simulator.report.LineChart.Axis;
+import io.paceline.simulator.report.MarkdownTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The tables and the chart of the trials in network namespaces. Not thread-safe. */
+final class FaultReport {
+  private static final Set<Kind> UNANSWERED = Set.of(Kind.FREEZE, Kind.SILENCE, Kind.PARTITION);
+  private static final int CHART_STEPS = 10;
+
+  private final Map<Contestant, FaultTrial.Result> faults = new EnumMap<>(Contestant.class);
+  private final Map<Contestant, BadInstanceTrial.Result> bad = new EnumMap<>(Contestant.class);
+
+  void add(Contestant system, FaultTrial.Result result) {
+    faults.put(system, result);
+  }
+
+  void add(Contestant system, BadInstanceTrial.Result result) {
+    bad.put(system, result);
+  }
+
+  /** Returns the tables of the trials that were run, each followed by an empty line. */
+  String tables() {
+    return (faults.isEmpty() ? "" : losses() + "\n" + totals() + "\n")
+        + (bad.isEmpty() ? "" : badInstance() + "\n");
+  }
+
+  private MarkdownTable losses() {
+    List<String> headings = new ArrayList<>(List.of("lost calls per fault (of them in flight)"));
+    List.of(Kind.values()).forEach(kind -> headings.add(kind.label()));
+    MarkdownTable table = new MarkdownTable(headings.toArray(String[]::new));
+    faults.forEach(
+        (system, result) -> {
+          List<String> cells = new ArrayList<>(List.of(system.label()));
+          for (Kind kind : Kind.values()) {
+            cells.add(meanLosses(select(result, kind::equals)));
+          }
+          table.row(cells.toArray(String[]::new));
+        });
+    return table;
+  }
+
+  private static String meanLosses(List<Fault> some) {
+    if (some.isEmpty()) {
+      return "";
+    }
+    double lost = some.stream().mapToLong(fault -> fault.lost().size()).sum();
+    double inFlight =
+        some.stream().mapToLong(it -> it.lost().stream().filter(it::wasInFlight).count()).sum();
+    return number(lost / some.size(), 1) + " (" + number(inFlight / some.size(), 1) + ")";
+  }
+
+  private MarkdownTable totals() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "",
+            "faults",
+            "lost calls",
+            "executed twice",
+            "calls that tried the silent half",
+            "lines of tuning",
+            "idle health checks per second",
+            "idle packets per second");
+    faults.forEach(
+        (system, result) -> {
+          List<Call> calls = result.faults().stream().flatMap(it -> it.calls().stream()).toList();
+          table.row(
+              system.label(),
+              number(select(result, kind -> kind != Kind.NONE).size(), 0),
+              number((double) calls.stream().filter(Call::failed).count(), 0)
+                  + " of "
+                  + number(calls.size(), 0),
+              number(result.repetitions(), 0),
+              hidesAttempts(system) ? "" : triedVictims(select(result, Kind.HALF_SILENT::equals)),
+              number(system.tuning("").size(), 0),
+              number(result.idleChecks(), 1),
+              number(result.idlePackets(), 0));
+        });
+    return table;
+  }
+
+  private static boolean hidesAttempts(Contestant system) {
+    return system == Contestant.HAPROXY || system == Contestant.HAPROXY_TUNED;
+  }
+
+  private static String triedVictims(List<Fault> some) {
+    long tried = 0;
+    long all = 0;
+    for (Fault fault : some) {
+      List<Call> calls = fault.during();
+      tried += calls.stream().filter(it -> fault.ports().stream().anyMatch(it::wasSentTo)).count();
+      all += calls.size();
+    }
+    return percent(tried, all);
+  }
+
+  private MarkdownTable badInstance() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "one of four", "is slow: its share of the calls", "rejects: failed calls");
+    bad.forEach(
+        (system, result) ->
+            table.row(
+                system.label(),
+                share(result.slow(), call -> call.wasSentTo(result.port())),
+                share(result.rejecting(), Call::failed)));
+    return table;
+  }
+
+  private static String share(List<Call> calls, Predicate<Call> counts) {
+    return percent(calls.stream().filter(counts).count(), calls.size());
+  }
+
+  private static String percent(long part, long all) {
+    return all == 0 ? "" : number(100.0 * part / all, 1) + " %";
+  }
+
+  private static List<Fault> select(FaultTrial.Result result, Predicate<Kind> isWanted) {
+    return result.faults().stream().filter(fault -> isWanted.test(fault.kind())).toList();
+  }
+
+  boolean hasChart() {
+    return !faults.isEmpty();
+  }
+
+  /** Draws how the lost calls add up while an instance does not answer. */
+  void writeChart(Path file) throws IOException {
+    LineChart chart =
+        new LineChart(
+            "One of 8 instances freezes, goes silent or is cut off, at 200 POSTs a second",
+            Axis.linear("seconds since the fault"),
+            Axis.logarithmic("calls lost so far, mean per fault"));
+    faults.forEach(
+        (system, result) -> {
+          List<Fault> some = select(result, UNANSWERED::contains);
+          for (int step = 0; step <= CHART_STEPS; step++) {
+            long nanos = FaultTrial.FAULT.toNanos() * step / CHART_STEPS;
+            double lost = some.stream().mapToLong(it -> lostWithin(it, nanos)).average().orElse(0);
+            chart.add(system.label(), nanos / 1e9, lost);
+          }
+        });
+    chart.write(file);
+  }
+
+  private static long lostWithin(Fault fault, long nanos) {
+    return fault.lost().stream()
+        .filter(call -> call.beganNanos() < fault.effectiveNanos() + nanos)
+        .count();
+  }
+}

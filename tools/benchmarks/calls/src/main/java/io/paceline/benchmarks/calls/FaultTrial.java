@@ -1,0 +1,199 @@
+package io.paceline.benchmarks.calls;
+
+import io.paceline.benchmarks.calls.CallLog.Call;
+import io.paceline.benchmarks.calls.Shop.Instance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A Spring application sends 200 POSTs a second to eight instances, which suffer random faults.
+ * Each fault lasts 5 s. The next one begins when all instances get calls again. Not thread-safe.
+ */
+final class FaultTrial {
+  static final int INSTANCES = 8;
+  static final Duration FAULT = Duration.ofSeconds(5);
+
+  /** Half of the calls may wait for their timeout without lowering the rate. */
+  static final CallerProcess.Load LOAD = new CallerProcess.Load(200, 250, Duration.ofSeconds(2));
+
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
+  /** The kinds of fault. The first five hit one instance. */
+  enum Kind {
+    KILL("kill"),
+    STOP("stop"),
+    FREEZE("freeze"),
+    SILENCE("silent host"),
+    /** Only the caller cannot reach the instance. Its peers and the registry can. */
+    PARTITION("partition"),
+    /** Two or three instances, each with one of the first five kinds. */
+    SEVERAL("several"),
+    HALF_SILENT("half silent"),
+    /** Shows the calls that the machine loses by itself. */
+    NONE("no fault");
+
+    private static final int SINGLE_KINDS = 5;
+
+    private final String label;
+
+    Kind(String label) {
+      this.label = label;
+    }
+
+    String label() {
+      return label;
+    }
+  }
+
+  /**
+   * One fault, and the calls from shortly before it until the next one.
+   *
+   * @param ports those of the instances that it hit
+   * @param effectiveNanos when it had taken effect; earlier calls were in flight
+   */
+  record Fault(Kind kind, List<Integer> ports, long effectiveNanos, List<Call> calls) {
+    List<Call> lost() {
+      return calls.stream().filter(Call::failed).toList();
+    }
+
+    boolean wasInFlight(Call call) {
+      return call.beganNanos() < effectiveNanos;
+    }
+
+    /** Returns the calls that began while the fault lasted. */
+    List<Call> during() {
+      return calls.stream()
+          .filter(call -> !wasInFlight(call))
+          .filter(call -> call.beganNanos() < effectiveNanos + FAULT.toNanos())
+          .toList();
+    }
+  }
+
+  /** The faults, the repeated executions, and the traffic per second while there are no calls. */
+  record Result(List<Fault> faults, int repetitions, double idleChecks, double idlePackets) {}
+
+  private record Injection(Kind kind, List<Integer> ports, long fromNanos, long effectiveNanos) {}
+
+  private final Shop shop;
+  private final RoutedNetwork network;
+  private final Random random;
+  private final CallerProcess caller;
+
+  /** The same seed gives each system the same faults. */
+  FaultTrial(Shop shop, RoutedNetwork network, long seed) throws Exception {
+    this.shop = shop;
+    this.network = network;
+    this.random = new Random(seed);
+    this.caller = shop.startCaller("/", LOAD);
+  }
+
+  /** Each round has one fault of each kind, in a random order. */
+  Result run(int rounds) throws Exception {
+    List<Injection> injections = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+      Collections.shuffle(kinds, random);
+      for (Kind kind : kinds) {
+        injections.add(inject(kind));
+      }
+    }
+    List<Call> calls = caller.finish();
+    List<Fault> faults = new ArrayList<>();
+    for (int i = 0; i < injections.size(); i++) {
+      Injection it = injections.get(i);
+      long to = i + 1 < injections.size() ? injections.get(i + 1).fromNanos : Long.MAX_VALUE;
+      List<Call> own =
+          calls.stream()
+              .filter(c -> c.beganNanos() >= it.fromNanos && c.beganNanos() < to)
+              .toList();
+      faults.add(new Fault(it.kind, it.ports, it.effectiveNanos, own));
+    }
+    return withIdleTraffic(faults, calls);
+  }
+
+  private Result withIdleTraffic(List<Fault> faults, List<Call> calls) throws Exception {
+    ExecutionLog executions = shop.executions();
+    long checks = executions.healthChecks();
+    long packets = network.packets();
+    Thread.sleep(IDLE.toMillis());
+    double seconds = (double) IDLE.toSeconds();
+    if (executions.calls() < calls.stream().filter(call -> !call.failed()).count()) {
+      throw new IllegalStateException("the instances have not printed every execution");
+    }
+    return new Result(
+        faults,
+        executions.repetitions(),
+        (executions.healthChecks() - checks) / seconds,
+        (network.packets() - packets) / seconds);
+  }
+
+  private Injection inject(Kind kind) throws Exception {
+    Map<Instance, Kind> victims = victims(kind);
+    // A random pause, so that faults are not in step with a system's polling.
+    long from = System.nanoTime();
+    Thread.sleep(500 + random.nextInt(1_000));
+
+    List<String> rules = new ArrayList<>();
+    for (var victim : victims.entrySet()) {
+      Instance instance = victim.getKey();
+      switch (victim.getValue()) {
+        case KILL -> instance.process().kill();
+        case STOP -> instance.process().terminate();
+        case FREEZE -> instance.process().signal("STOP");
+        case PARTITION -> rules.addAll(RoutedNetwork.separate(shop.callerHost(), instance.host()));
+        default -> rules.addAll(RoutedNetwork.silence(instance.host()));
+      }
+    }
+    network.add(rules);
+    long effective = System.nanoTime();
+    TimeUnit.NANOSECONDS.sleep(FAULT.toNanos());
+
+    network.remove(rules);
+    for (var victim : victims.entrySet()) {
+      repair(victim.getKey(), victim.getValue());
+    }
+    for (Instance instance : shop.instances()) {
+      caller.awaitResponseFrom(instance.port());
+    }
+    Thread.sleep(LOAD.timeout().toMillis()); // the calls that this fault has hit are over
+    List<Integer> ports = victims.keySet().stream().map(Instance::port).toList();
+    return new Injection(kind, ports, from, effective);
+  }
+
+  private Map<Instance, Kind> victims(Kind kind) {
+    List<Instance> shuffled = new ArrayList<>(shop.instances());
+    Collections.shuffle(shuffled, random);
+    int count =
+        switch (kind) {
+          case NONE -> 0;
+          case SEVERAL -> 2 + random.nextInt(2);
+          case HALF_SILENT -> shuffled.size() / 2;
+          default -> 1;
+        };
+    Map<Instance, Kind> victims = new LinkedHashMap<>();
+    for (Instance instance : shuffled.subList(0, count)) {
+      victims.put(
+          instance,
+          kind == Kind.SEVERAL
+              ? List.of(Kind.values()).get(random.nextInt(Kind.SINGLE_KINDS))
+              : kind);
+    }
+    return victims;
+  }
+
+  private static void repair(Instance instance, Kind kind) throws IOException {
+    if (kind == Kind.FREEZE) {
+      instance.process().signal("CONT");
+    } else if (kind == Kind.KILL || kind == Kind.STOP) {
+      instance.process().awaitExit();
+      instance.process().startAgain();
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package io.paceline.benchmarks.calls;
+
+import static io.paceline.benchmarks.calls.ProcessGroup.command;
+import static io.paceline.benchmarks.calls.ProcessGroup.java;
+
+import io.paceline.benchmarks.calls.RoutedNetwork.Host;
+import io.paceline.benchmarks.calls.apps.SpringCaller;
+import io.paceline.benchmarks.calls.apps.SpringOrders;
+import io.paceline.testing.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A caller and the instances of {@code orders}, each on its own host, with what one system needs to
+ * connect them. The Spring applications have the same classes for all systems. Not thread-safe.
+ */
+final class Shop {
+  /** An instance. Each has another port, by which the caller's log names it. */
+  record Instance(Host host, int port, ChildProcess process) {}
+
+  private static final int FIRST_PORT = 8081;
+  private static final int PROXY_PORT = 8000;
+
+  private static final String HAPROXY =
+      """
+      listen orders
+      bind 127.0.0.1:%d
+      mode http
+      timeout connect 2s
+      timeout client 1m
+      timeout server 2s
+      """
+          .formatted(PROXY_PORT);
+
+  private final Contestant system;
+  private final ProcessGroup group;
+  private final Installation programs;
+  private final Host registryHost;
+  private final Host callerHost;
+  private final List<Host> hosts = new ArrayList<>();
+  private final List<Instance> instances = new ArrayList<>();
+  private final ExecutionLog executions = new ExecutionLog();
+  private final String gossipKey = newKey();
+
+  /** Starts the system's server, if it has one, and the instances. Returns when they are ready. */
+  Shop(
+      Contestant system, int size, RoutedNetwork network, ProcessGroup group, Installation programs)
+      throws IOException {
+    this.system = system;
+    this.group = group;
+    this.programs = programs;
+    this.registryHost = network.addHost();
+    this.callerHost = network.addHost();
+    for (int i = 0; i < size; i++) {
+      hosts.add(network.addHost());
+    }
+    startServer();
+    for (Host host : hosts) {
+      startInstance(host);
+    }
+  }
+
+  List<Instance> instances() {
+    return List.copyOf(instances);
+  }
+
+  Host callerHost() {
+    return callerHost;
+  }
+
+  ExecutionLog executions() {
+    return executions;
+  }
+
+  /** Starts a caller that sends POSTs to this path, and waits until all instances get its calls. */
+  CallerProcess startCaller(String path, CallerProcess.Load load) throws Exception {
+    CallLog log = new CallLog();
+    List<String> command =
+        java(
+            load.properties(),
+            List.of("-cp", classPath(), SpringCaller.class.getName()),
+            List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
+            "--caller.path=" + path,
+            properties(callerHost));
+    CallerProcess caller =
+        new CallerProcess(group.start(callerHost.namespace(), "caller", command, log), log);
+    caller.warmUp(instances.stream().map(Instance::port).toList());
+    return caller;
+  }
+
+  /** Makes the first instance slow or rejecting, depending on a call's path, or good again. */
+  void turnBad(boolean isBad) throws IOException {
+    if (isBad) {
+      Files.createFile(badMarker(FIRST_PORT));
+    } else {
+      Files.delete(badMarker(FIRST_PORT));
+    }
+  }
+
+  private Path badMarker(int port) {
+    return group.file("bad-" + port);
+  }
+
+  /** One at a time: a start that competes with seven others can miss a registry's timeouts. */
+  private void startInstance(Host host) throws IOException {
+    int port = FIRST_PORT + instances.size();
+    List<String> command =
+        java(
+            List.of("-cp", classPath(), SpringOrders.class.getName()),
+            List.of("--spring.application.name=orders", "--server.port=" + port),
+            List.of("--orders.print=true", "--orders.bad-marker=" + badMarker(port)),
+            "--spring.mvc.servlet.load-on-startup=1",
+            properties(host));
+    ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
+    instances.add(new Instance(host, port, process.awaitOutput(ProcessGroup.READY)));
+  }
+
+  private void startServer() throws IOException {
+    switch (system) {
+      case EUREKA, EUREKA_TUNED ->
+          start(
+                  registryHost,
+                  java(
+                      List.of("-cp", programs.classPath("eureka-server")),
+                      Installation.RIVALS + "EurekaRegistry",
+                      "--server.port=8761",
+                      "--eureka.client.register-with-eureka=false",
+                      "--eureka.client.fetch-registry=false",
+                      tuning().stream().filter(it -> it.startsWith("--eureka.server.")).toList()))
+              .awaitOutput(ProcessGroup.READY);
+      case CONSUL, CONSUL_TUNED ->
+          start(
+                  registryHost,
+                  command(
+                      List.of(programs.consul, "agent", "-dev", "-log-level=info"),
+                      "-client=" + registryHost.address(),
+                      "-hcl=disable_update_check=true connect{enabled=false}"))
+              .awaitOutput("New leader elected");
+      case HAPROXY, HAPROXY_TUNED ->
+          start(callerHost, command(programs.haproxy, "-db", "-f", writeProxyConfig()));
+      default -> {} // Paceline has no server
+    }
+  }
+
+  private ChildProcess start(Host host, List<String> command) throws IOException {
+    return group.start(host.namespace(), "server", command, line -> false);
+  }
+
+  private Path writeProxyConfig() throws IOException {
+    List<String> lines = new ArrayList<>(HAPROXY.lines().toList());
+    lines.addAll(system.tuning(".cfg"));
+    for (int i = 0; i < hosts.size(); i++) {
+      lines.add("server orders" + i + " " + hosts.get(i).address() + ":" + (FIRST_PORT + i));
+    }
+    return Files.write(group.file("haproxy.cfg"), lines);
+  }
+
+  private String classPath() throws IOException {
+    return switch (system) {
+      case EUREKA -> programs.classPath("eureka");
+      case EUREKA_TUNED -> programs.classPath("eureka-retry");
+      case CONSUL -> programs.classPath("consul");
+      case CONSUL_TUNED -> programs.classPath("consul-retry");
+      case HAPROXY, HAPROXY_TUNED -> programs.classPath("spring");
+      default -> Installation.OWN_CLASS_PATH;
+    };
+  }
+
+  /** The addresses and the tuning, for the application on this host. */
+  private List<String> properties(Host host) {
+    boolean isCaller = host.equals(callerHost);
+    String registry = registryHost.address();
+    List<String> addresses =
+        switch (system) {
+          case EUREKA, EUREKA_TUNED ->
+              List.of(
+                  "--eureka.client.service-url.defaultZone=http://" + registry + ":8761/eureka/",
+                  "--eureka.instance.hostname=" + host.address(),
+                  // An early fetch would leave an empty list in the server's cache for 30 s.
+                  "--eureka.client.fetch-registry=" + isCaller,
+                  "--eureka.client.register-with-eureka=" + !isCaller);
+          case CONSUL, CONSUL_TUNED ->
+              List.of(
+                  "--spring.cloud.consul.host=" + registry,
+                  "--spring.cloud.consul.discovery.hostname=" + host.address(),
+                  "--spring.cloud.consul.discovery.query-passing=true");
+          case HAPROXY, HAPROXY_TUNED ->
+              List.of(
+                  "--spring.cloud.discovery.client.simple.instances.orders[0].uri=http://127.0.0.1:"
+                      + PROXY_PORT);
+          default ->
+              List.of(
+                  "--paceline.bind=" + host.address(),
+                  "--paceline.key=" + gossipKey,
+                  "--paceline.join="
+                      + String.join(",", hosts.stream().map(Host::address).toList()));
+        };
+    return command(addresses, tuning());
+  }
+
+  private List<String> tuning() {
+    return system.tuning(".properties").stream().map(line -> "--" + line).toList();
+  }
+
+  private static String newKey() {
+    byte[] key = new byte[32];
+    new SecureRandom().nextBytes(key);
+    return Base64.getEncoder().encodeToString(key);
+  }
+}
