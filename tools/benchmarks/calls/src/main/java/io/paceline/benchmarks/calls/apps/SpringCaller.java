@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import org.springframework.boot.SpringApplication;
@@ -57,7 +58,9 @@ public final class SpringCaller {
   }
 
   private static JdkClientHttpRequestFactory factory(Duration connect, Duration read) {
-    var factory = new JdkClientHttpRequestFactory(httpClient(connect));
+    // Without an executor, Spring starts a thread for the body of each request.
+    var factory =
+        new JdkClientHttpRequestFactory(httpClient(connect), Executors.newCachedThreadPool());
     factory.setReadTimeout(read);
     return factory;
   }
