@@ -72,6 +72,7 @@ public final class Agent implements AutoCloseable {
 
   private final Parts parts = new Parts();
   private final Faults httpFaults = new Faults(HttpServer.class);
+  private final HttpMetrics httpMetrics = new HttpMetrics();
   private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
@@ -112,7 +113,9 @@ public final class Agent implements AutoCloseable {
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
       api = api(options, checked, new OwnerTokenApi(owner, listening));
       HttpSecurity security = checked.httpSecurity.withTokens(owner::identify);
-      http = parts.add(HttpServer.start(checked.httpBind, api, security, httpFaults));
+      http =
+          parts.add(
+              HttpServer.start(checked.httpBind, httpMetrics.counting(api), security, httpFaults));
       listening.complete(http);
       metricsServer = serveMetrics(checked.metricsBind);
       followAddresses(options);
@@ -281,7 +284,7 @@ public final class Agent implements AutoCloseable {
     metrics.addAll(ServiceMetrics.of(paceline.node(), history, paceline.catalog()));
     metrics.addAll(certificates.metrics());
     metrics.addAll(pods.metrics());
-    metrics.addAll(HttpMetrics.of(httpFaults));
+    metrics.addAll(httpMetrics.of(httpFaults));
     paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
     paceline.consul().ifPresent(consul -> metrics.addAll(consul.metrics()));
     paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns.status())));

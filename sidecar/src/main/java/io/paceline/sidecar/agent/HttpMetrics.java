@@ -5,9 +5,13 @@ import static io.paceline.gossip.metrics.MetricFamily.counter;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.http.routing.HttpReply;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 
-/** The faults of the HTTP server as metrics. */
+/** The responses and the faults of the HTTP server as metrics. Thread-safe. */
 final class HttpMetrics {
   private static final MetricFamily FAULTS =
       counter(
@@ -17,11 +21,28 @@ final class HttpMetrics {
                   + " 'bug:' is a bug in Paceline.")
           .tag("kind");
 
-  private HttpMetrics() {}
+  private static final MetricFamily RESPONSES =
+      counter("paceline.http.responses", "Responses of the HTTP API, by the class of their status.")
+          .tag("status", "2xx", "3xx", "4xx", "5xx");
 
-  static List<Metric> of(Faults faults) {
-    return faults.counts().entrySet().stream()
-        .map(each -> FAULTS.of(each.getValue(), each.getKey()))
-        .toList();
+  private final AtomicLongArray byStatusClass = new AtomicLongArray(6);
+
+  /** Returns a handler that counts the responses of this one. */
+  HttpHandler counting(HttpHandler handler) {
+    return call -> handler.handle(call).thenApply(this::count);
+  }
+
+  private HttpReply count(HttpReply reply) {
+    byStatusClass.incrementAndGet(Math.min(5, reply.status() / 100));
+    return reply;
+  }
+
+  List<Metric> of(Faults faults) {
+    List<Metric> metrics = new ArrayList<>();
+    for (int statusClass = 2; statusClass <= 5; statusClass++) {
+      metrics.add(RESPONSES.of(byStatusClass.get(statusClass), statusClass + "xx"));
+    }
+    faults.counts().forEach((kind, count) -> metrics.add(FAULTS.of(count, kind)));
+    return metrics;
   }
 }

@@ -113,6 +113,8 @@ class AgentFilesTest {
       await().until(() -> send(metrics, "GET", "/readyz").equals("ready\n"));
       assertThat(send(metrics, "GET", "/v1/agent/self")).startsWith("Invalid URL path");
       assertThat(get(agent, "/metrics")).startsWith("Permission denied");
+      assertThat(send(metrics, "GET", "/metrics"))
+          .contains("paceline_http_responses_total{node=\"a\",status=\"4xx\"} 1.0");
     }
   }
 

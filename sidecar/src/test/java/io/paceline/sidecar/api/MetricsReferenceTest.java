@@ -57,7 +57,7 @@ class MetricsReferenceTest {
               "paceline_tls",
               "There is one series for each certificate file and each CA file in use."),
           new Section("DNS", "paceline_dns", "Every agent has these metrics."),
-          new Section("HTTP", "paceline_http", "An agent has this metric after its first fault."),
+          new Section("HTTP", "paceline_http", "Every agent has these metrics."),
           new Section(
               "Multicast DNS",
               "paceline_mdns",

@@ -50,7 +50,10 @@ public abstract class HttpReply {
 
   /** A plain-text response. */
   public static HttpReply text(int status, String sentence) {
-    return of(status, Map.of(CONTENT_TYPE, "text/plain; charset=utf-8"), Bytes.utf8(sentence));
+    // An error may quote the request, so a browser must not guess that it is HTML.
+    Map<String, String> headers =
+        Map.of(CONTENT_TYPE, "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
+    return of(status, headers, Bytes.utf8(sentence));
   }
 
   /** JSON with status 200. */
