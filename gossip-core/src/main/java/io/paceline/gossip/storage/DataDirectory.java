@@ -6,6 +6,7 @@ import io.paceline.files.FileProblem;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
@@ -135,7 +136,7 @@ final class DataDirectory implements AutoCloseable {
     AtomicFile node = new AtomicFile(directory.resolve("node"));
     Optional<String> former = readLines(node, SMALL_BYTES_MAX, line -> line).stream().findFirst();
     String encoded = URLEncoder.encode(nodeName, StandardCharsets.UTF_8); // fits on one line
-    if (former.filter(encoded::equalsIgnoreCase).isPresent()) {
+    if (former.filter(name -> Names.equal(name, encoded)).isPresent()) {
       return;
     }
     if (former.isPresent() && Files.exists(registrations.path())) {

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import com.sun.jna.NativeLibrary;
+import com.sun.jna.Pointer;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
@@ -55,7 +56,9 @@ public enum ProcessSignal {
    */
   private void stopIgnoring() {
     try {
-      NativeLibrary.getProcess().getFunction("signal").invokePointer(new Object[] {number, null});
+      NativeLibrary.getProcess()
+          .getFunction("signal")
+          .invokePointer(new Object[] {number, Pointer.NULL});
     } catch (LinkageError e) {
       LoggerFactory.getLogger(ProcessSignal.class)
           .warn("the agent cannot receive SIG{}, because its parent process has disabled it", this);

@@ -133,7 +133,7 @@ public final class ServiceHistory {
     for (Difference<ServiceView> service :
         Difference.ofServices(previous.services(), current.services())) {
       Difference.ofService(service.before(), service.after())
-          .forEach(instance -> record(instance, current, now));
+          .forEach(instance -> note(instance, current, now));
       if (service.after() == null) {
         ServiceView view = service.latest();
         view.entries().stream()
@@ -147,7 +147,7 @@ public final class ServiceHistory {
     previous = current;
   }
 
-  private void record(Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
+  private void note(Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
     ServiceEntry before = instance.before();
     ServiceEntry after = instance.after();
     ServiceEntry entry = instance.latest();

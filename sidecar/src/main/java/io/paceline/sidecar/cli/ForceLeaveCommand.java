@@ -31,8 +31,8 @@ final class ForceLeaveCommand implements Callable<Integer> {
     String path = "/v1/agent/force-leave/" + AgentClient.encode(name);
     AgentClient client = agent.client();
     boolean alive =
-        Responses.objects(client.get("/v1/paceline/members")).stream()
-            .filter(member -> Responses.text(member, "Name").equals(name))
+        AgentJson.objects(client.get("/v1/paceline/members")).stream()
+            .filter(member -> AgentJson.text(member, "Name").equals(name))
             .anyMatch(member -> MembersCommand.status(member).equals("alive"));
     client.put(path + (prune ? "?prune" : ""), "");
     if (agent.json()) {

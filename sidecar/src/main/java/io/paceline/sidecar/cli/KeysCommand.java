@@ -95,9 +95,9 @@ final class KeysCommand implements Callable<Integer> {
   /** A member that was declared dead is not asked, so the operation succeeds without it. */
   private void warnOfFailedMembers() throws CommandFailure {
     String failed =
-        Responses.objects(agent.client().get("/v1/paceline/members")).stream()
+        AgentJson.objects(agent.client().get("/v1/paceline/members")).stream()
             .filter(member -> MembersCommand.status(member).equals("failed"))
-            .map(member -> Responses.text(member, "Name"))
+            .map(member -> AgentJson.text(member, "Name"))
             .collect(Collectors.joining(", "));
     if (!failed.isEmpty()) {
       System.err.println(

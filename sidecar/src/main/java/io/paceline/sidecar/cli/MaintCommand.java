@@ -71,19 +71,19 @@ final class MaintCommand implements Callable<Integer> {
   /** Returns the checks that stand for a maintenance, as a JSON array. */
   private static String inMaintenance(AgentClient client) throws CommandFailure {
     JsonArray checks = new JsonArray();
-    Responses.objects(client.get("/v1/agent/checks")).stream()
+    AgentJson.objects(client.get("/v1/agent/checks")).stream()
         .filter(
-            check -> Responses.text(check, "CheckID").matches("(?s)_(node|service)_maintenance.*"))
+            check -> AgentJson.text(check, "CheckID").matches("(?s)_(node|service)_maintenance.*"))
         .forEach(checks::add);
     return checks.toString();
   }
 
   private static String table(String json) {
-    List<JsonObject> checks = Responses.objects(json);
+    List<JsonObject> checks = AgentJson.objects(json);
     Table table = new Table("ID", "REASON");
     for (JsonObject check : checks) {
-      String id = Responses.text(check, "ServiceID");
-      table.row(id.isEmpty() ? "(all instances)" : id, Responses.text(check, "Notes"));
+      String id = AgentJson.text(check, "ServiceID");
+      table.row(id.isEmpty() ? "(all instances)" : id, AgentJson.text(check, "Notes"));
     }
     return checks.isEmpty() ? "nothing is in maintenance" : table.toString();
   }

@@ -40,7 +40,7 @@ final class MembersCommand implements Callable<Integer> {
     }
     String json = agent.client().get("/v1/paceline/members");
     agent.print(
-        Responses.filter(
+        AgentJson.filter(
             json, member -> status(member).startsWith(status) && tags(member).containsAll(tags)),
         MembersCommand::table);
     return ExitCode.OK.status();
@@ -54,7 +54,7 @@ final class MembersCommand implements Callable<Integer> {
           member.get("Name").getAsString(),
           address(member),
           status(member),
-          Responses.text(member.getAsJsonObject("Tags"), CatalogProtocol.AGENT_TAG),
+          AgentJson.text(member.getAsJsonObject("Tags"), CatalogProtocol.AGENT_TAG),
           String.join(",", tags(member)));
     }
     return table.toString();

@@ -22,9 +22,9 @@ final class ReloadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     String json = agent.client().put("/v1/agent/reload?report", "");
-    JsonObject report = Responses.object(json);
-    agent.print(json, answer -> String.join("\n", Responses.texts(report, "Outcome")));
-    List<String> errors = Responses.texts(report, "Errors");
+    JsonObject report = AgentJson.object(json);
+    agent.print(json, answer -> String.join("\n", AgentJson.texts(report, "Outcome")));
+    List<String> errors = AgentJson.texts(report, "Errors");
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.REFUSED, DisplayText.line(String.join("; ", errors)));
     }

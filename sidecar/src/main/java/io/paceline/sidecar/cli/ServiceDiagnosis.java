@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import static io.paceline.sidecar.cli.Responses.text;
+import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
@@ -41,7 +41,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
     List<JsonObject> lost = entriesOf(service, overview, "Lost");
     List<Instance> instances = new ArrayList<>();
     try {
-      for (JsonObject entry : Responses.objects(health.get())) {
+      for (JsonObject entry : AgentJson.objects(health.get())) {
         instances.add(shown(entry, entriesOf(service, overview, "Unhealthy")));
       }
     } catch (CommandFailure e) {
@@ -71,7 +71,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   }
 
   private static List<JsonObject> entriesOf(String service, JsonObject overview, String list) {
-    return Responses.objects(overview.get(list)).stream()
+    return AgentJson.objects(overview.get(list)).stream()
         .filter(one -> Names.equal(text(one, "Service"), service))
         .toList();
   }
@@ -90,7 +90,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
             .findFirst()
             .orElse("");
     for (String status : List.of("critical", "warning")) {
-      for (JsonObject check : Responses.objects(entry.get("Checks"))) {
+      for (JsonObject check : AgentJson.objects(entry.get("Checks"))) {
         if (text(check, "Status").equals(status)) {
           return new Instance(id, node, status, since, reason(check));
         }
@@ -108,7 +108,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   private static Instance lostInstance(JsonObject lost, JsonObject overview) {
     String node = text(lost, "Node");
     String cause =
-        Responses.objects(overview.get("Failed")).stream()
+        AgentJson.objects(overview.get("Failed")).stream()
             .filter(failure -> text(failure, "Node").equals(node))
             .map(failure -> ": " + text(failure, "Cause"))
             .findFirst()
@@ -141,7 +141,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   }
 
   String toJson() {
-    return Responses.write(this);
+    return AgentJson.write(this);
   }
 
   String toText() {

@@ -52,9 +52,9 @@ final class ServicesCommand implements Callable<Integer> {
   private List<String> tags = new ArrayList<>();
 
   private boolean isWanted(JsonObject instance) {
-    return (status.isEmpty() || Responses.text(instance, "Status").equals(status))
-        && (node.isEmpty() || Names.equal(Responses.text(instance, "Node"), node))
-        && Responses.texts(instance, "Tags").containsAll(tags);
+    return (status.isEmpty() || AgentJson.text(instance, "Status").equals(status))
+        && (node.isEmpty() || Names.equal(AgentJson.text(instance, "Node"), node))
+        && AgentJson.texts(instance, "Tags").containsAll(tags);
   }
 
   @Override
@@ -68,11 +68,11 @@ final class ServicesCommand implements Callable<Integer> {
             .collect(Collectors.joining());
     String json =
         agent.client().get("/v1/paceline/services?dc=" + AgentClient.encode(datacenter) + only);
-    agent.print(Responses.filter(json, this::isWanted), ServicesCommand::table);
+    agent.print(AgentJson.filter(json, this::isWanted), ServicesCommand::table);
     if (services.size() == 1
         && datacenter.isEmpty()
         && !agent.json()
-        && Responses.objects(json).isEmpty()) {
+        && AgentJson.objects(json).isEmpty()) {
       System.err.println(
           "no instance was found; 'paceline why " + services.get(0) + "' may know why");
     }
@@ -89,7 +89,7 @@ final class ServicesCommand implements Callable<Integer> {
           instance.get("Node").getAsString(),
           address(instance),
           instance.get("Status").getAsString() + (isStale(instance) ? " (stale)" : ""),
-          String.join(",", Responses.texts(instance, "Tags")),
+          String.join(",", AgentJson.texts(instance, "Tags")),
           attributes(instance.getAsJsonObject("Attributes")));
     }
     return table.toString();

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import static io.paceline.sidecar.cli.Responses.text;
+import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import io.paceline.validation.DisplayText;
@@ -30,20 +30,20 @@ final class StatusCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure {
     AgentClient client = agent.client();
     client.get("/healthz"); // the other requests would wait for a thread that is stuck
-    JsonObject self = Responses.object(client.get("/v1/agent/self"));
-    JsonObject overview = Responses.object(client.get("/v1/paceline/overview"));
-    List<JsonObject> members = Responses.objects(client.get("/v1/paceline/members"));
-    int instances = Responses.objects(client.get("/v1/agent/services")).size();
+    JsonObject self = AgentJson.object(client.get("/v1/agent/self"));
+    JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
+    List<JsonObject> members = AgentJson.objects(client.get("/v1/paceline/members"));
+    int instances = AgentJson.objects(client.get("/v1/agent/services")).size();
 
     JsonObject config = self.getAsJsonObject("Config");
     String node = text(config, "NodeName");
     JsonObject catalog = overview.getAsJsonObject("Catalog");
-    List<String> problems = new ArrayList<>(Responses.texts(overview, "Problems"));
+    List<String> problems = new ArrayList<>(AgentJson.texts(overview, "Problems"));
     if (!text(catalog, "State").equals("current")) {
       problems.add(0, "the catalog is " + text(catalog, "State") + ": " + text(catalog, "Reason"));
     }
     List<String> unhealthy =
-        Responses.objects(overview.get("Unhealthy")).stream()
+        AgentJson.objects(overview.get("Unhealthy")).stream()
             .filter(one -> text(one, "Node").equals(node))
             .map(one -> text(one, "ID"))
             .toList();
@@ -59,7 +59,7 @@ final class StatusCommand implements Callable<Integer> {
             instances,
             unhealthy,
             problems);
-    agent.print(Responses.write(status), answer -> status.asText());
+    agent.print(AgentJson.write(status), answer -> status.asText());
     return (problems.isEmpty() ? ExitCode.OK : ExitCode.UNWELL).status();
   }
 

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import static io.paceline.sidecar.cli.Responses.text;
+import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import io.paceline.gossip.cluster.SuspicionEvent;
@@ -45,7 +45,7 @@ final class WhyCommand implements Callable<Integer> {
       agent.print(history.get(), json -> ofMember(name, json));
       return ExitCode.OK.status();
     }
-    JsonObject overview = Responses.object(client.get("/v1/paceline/overview"));
+    JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
     ServiceDiagnosis diagnosis =
         ServiceDiagnosis.of(name, overview, () -> client.get("/v1/health/service/" + encoded));
     agent.print(diagnosis.toJson(), json -> diagnosis.toText());
@@ -53,7 +53,7 @@ final class WhyCommand implements Callable<Integer> {
   }
 
   static String ofMember(String name, String json) {
-    List<SuspicionEvent> history = Responses.objects(json).stream().map(WhyCommand::event).toList();
+    List<SuspicionEvent> history = AgentJson.objects(json).stream().map(WhyCommand::event).toList();
     String conclusion = DisplayText.line(MemberDiagnosis.conclusion(name, history));
     if (history.isEmpty()) {
       return conclusion;

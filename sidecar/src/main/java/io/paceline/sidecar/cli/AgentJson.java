@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Reads the parts of an agent's JSON responses, and writes JSON in their style. */
-final class Responses {
-  private Responses() {}
+final class AgentJson {
+  private AgentJson() {}
 
   static JsonObject object(String json) {
     return JsonParser.parseString(json).getAsJsonObject();
