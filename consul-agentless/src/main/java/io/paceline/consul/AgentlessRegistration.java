@@ -12,7 +12,7 @@ import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.register.Registration;
+import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class AgentlessRegistration implements AutoCloseable {
 
   private final ServerGroup servers;
   private final RegistrationConfig config;
-  private final Registration engine;
+  private final RegistrationEngine engine;
   private final DeadPeerReaper reaper;
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
 
@@ -90,7 +90,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     this.config = config;
     this.address = config.address();
     synchronized (this) { // the engine may report before the constructor has ended
-      this.engine = new Registration(servers, config, this::report);
+      this.engine = new RegistrationEngine(servers, config, this::report);
       this.reaper = new DeadPeerReaper(servers, config);
     }
   }

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * The contract with a real Consul server, which {@link ConsulContainerTest} has in a container.
- * This one knows no checks that follow a session; {@code RegistrationTest} has them in memory.
+ * This one knows no checks that follow a session; {@code RegistrationEngineTest} has them in
+ * memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Interop

@@ -14,7 +14,7 @@ import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.register.Registration;
+import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class DeadPeerReaperTest {
 
   private void register(String name) {
     ServiceInstance web = ServiceInstance.builder("web").port(0).id("a").node("n").build();
-    new Registration(start(name).servers(), config(name), () -> {})
+    new RegistrationEngine(start(name).servers(), config(name), () -> {})
         .want(Map.of("a", web), Map.of());
   }
 

@@ -28,26 +28,26 @@ final class MassRegistrationTest {
   void thousand_processes_come_back_at_no_more_than_200_writes_a_second_even_if_all_is_lost() {
     consul.enableSessionChecks();
     List<VirtualDriver> drivers = new ArrayList<>();
-    List<Registration> processes = new ArrayList<>();
+    List<RegistrationEngine> processes = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       RegistrationConfig config =
           RegistrationConfig.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
       VirtualDriver driver = new VirtualDriver(consul, i);
-      Registration process = new Registration(driver.servers(), config, () -> {});
+      RegistrationEngine process = new RegistrationEngine(driver.servers(), config, () -> {});
       process.want(
           Map.of("a", ServiceInstance.builder("web").port(0).id("a").node("n").build()), Map.of());
       drivers.add(driver);
       processes.add(process);
     }
     consul.time().runFor(Duration.ofSeconds(20));
-    assertThat(processes).allMatch(Registration::hasNode);
+    assertThat(processes).allMatch(RegistrationEngine::hasNode);
 
     drivers.forEach(driver -> driver.setLink(Link.REFUSED));
     consul.loseEverything();
     consul.time().runFor(Duration.ofMinutes(5));
     drivers.forEach(this::reconnect);
     consul.time().runFor(Duration.ofSeconds(90));
-    assertThat(processes).allMatch(Registration::hasNode);
+    assertThat(processes).allMatch(RegistrationEngine::hasNode);
     assertThat(consul.sessions()).isEqualTo(1000);
     assertThat(Collections.max(writesBySecond.values())).isLessThanOrEqualTo(200);
   }

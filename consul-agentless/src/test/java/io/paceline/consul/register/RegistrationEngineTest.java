@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A registration against the model of Consul, in virtual time. */
-final class RegistrationTest {
+final class RegistrationEngineTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
   private static final String POOL_ID = "00000000-0000-4000-8000-000000000007";
@@ -43,19 +44,19 @@ final class RegistrationTest {
   private final Map<String, ConsulToken> tokens = new HashMap<>();
   private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
   private VirtualDriver driver = new VirtualDriver(consul, 0);
-  private Registration engine = start(CONFIG);
+  private RegistrationEngine engine = start(CONFIG);
 
   /** Kills the process, and starts another. */
-  private Registration start(RegistrationConfig config) {
+  private RegistrationEngine start(RegistrationConfig config) {
     driver.close();
     driver = new VirtualDriver(consul, driver.random().nextLong());
-    return new Registration(driver.servers(), config, () -> {});
+    return new RegistrationEngine(driver.servers(), config, () -> {});
   }
 
-  /** Most tests run with servers of 1.21 or later. */
+  /** The servers are of 1.21 or later, unless the test has the tag {@code older-server}. */
   @BeforeEach
   void chooseVersion(TestInfo test) {
-    if (!test.getTestMethod().orElseThrow().getName().contains("older_server")) {
+    if (!test.getTags().contains("older-server")) {
       consul.enableSessionChecks();
     }
   }
@@ -523,6 +524,7 @@ final class RegistrationTest {
   }
 
   @Test
+  @Tag("older-server")
   void older_server_gets_a_session_and_our_own_word_for_the_liveness() {
     want(service("a"));
     run(Duration.ofMinutes(5));
@@ -661,6 +663,7 @@ final class RegistrationTest {
   }
 
   @Test
+  @Tag("older-server")
   void on_an_older_server_the_node_never_passes_without_its_session() {
     driver.answer =
         response -> {
@@ -679,6 +682,7 @@ final class RegistrationTest {
   }
 
   @Test
+  @Tag("older-server")
   void on_an_older_server_a_killed_runs_services_do_not_return_with_the_next_session() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
@@ -690,6 +694,7 @@ final class RegistrationTest {
   }
 
   @Test
+  @Tag("older-server")
   void on_an_older_server_a_session_that_ended_during_a_cut_is_replaced_when_the_cut_ends() {
     want(service("a"));
     run(Duration.ofSeconds(2));

@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
  * last write. Other processes may have lost their entries too, so a repair waits for a random part
  * of the time that {@code expectedProcesses} need at 100 writes per second.
  */
-public final class Registration implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(Registration.class);
+public final class RegistrationEngine implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
@@ -144,7 +144,7 @@ public final class Registration implements AutoCloseable {
    *
    * @param onRound called after each round, when the state may have changed
    */
-  public Registration(ServerGroup servers, RegistrationConfig config, Runnable onRound) {
+  public RegistrationEngine(ServerGroup servers, RegistrationConfig config, Runnable onRound) {
     this.servers = servers;
     this.config = config;
     this.onRound = onRound;
