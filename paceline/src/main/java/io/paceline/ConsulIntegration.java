@@ -130,6 +130,7 @@ public final class ConsulIntegration {
     if (!config.register() || ended) {
       return;
     }
+    log.debug("registering the local services in Consul, on node {}", ownNode.node());
     AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::abort); // only leave() deregisters
     registration = Optional.of(own);

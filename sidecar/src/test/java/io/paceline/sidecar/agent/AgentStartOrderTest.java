@@ -3,33 +3,31 @@ package io.paceline.sidecar.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.log.AgentLog;
 import java.net.BindException;
-import java.nio.file.Path;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class AgentStartOrderTest {
-  /** Counts threads: the first write has a random delay, so Consul would see it only sometimes. */
+  /** Reads the log: the first write has a random delay, so Consul would see it only sometimes. */
   @Test
-  void only_an_agent_that_has_bound_its_ports_registers_in_consul(@TempDir Path directory)
-      throws Exception {
-    Path events = directory.resolve("threads.jfr");
-    try (Recording recording = new Recording()) {
-      recording.enable("jdk.ThreadStart");
-      recording.start();
-      try (Agent first = start(0)) {
-        assertThatThrownBy(() -> start(first.httpAddress().getPort()))
-            .isInstanceOf(BindException.class);
-      }
-      recording.dump(events);
+  void only_an_agent_that_has_bound_its_ports_registers_in_consul() throws Exception {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    AgentLog.follow(log, Level.DEBUG);
+    try (Agent first = start(0)) {
+      assertThatThrownBy(() -> start(first.httpAddress().getPort()))
+          .isInstanceOf(BindException.class);
+    } finally {
+      AgentLog.unfollow(log);
     }
 
-    assertThat(RecordingFile.readAllEvents(events))
-        .extracting(event -> event.getThread("thread").getJavaName())
-        .containsOnlyOnce("paceline-consul-registration");
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsOnlyOnce("registering the local services in Consul, on node paceline-a");
   }
 
   private static Agent start(int httpPort) throws Exception {
