@@ -38,7 +38,7 @@ public final class ConsulSource implements CatalogSource {
   private final MemorySource published = new MemorySource();
   private final Interest interest;
   private final ServerLookups lookups;
-  private final Consumer<String> onWanted = name -> withEngine(started -> started.onWanted(name));
+  private final Consumer<String> onWanted = this::follow; // lookups must not allocate
   private final Set<CompletableFuture<Void>> awaitedTasks = ConcurrentHashMap.newKeySet();
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
   private volatile boolean closed;
@@ -119,6 +119,10 @@ public final class ConsulSource implements CatalogSource {
     return done;
   }
 
+  private void follow(String name) {
+    withEngine(started -> started.onWanted(name));
+  }
+
   private void withEngine(Consumer<ReadEngine> call) {
     servers
         .driver()
@@ -159,7 +163,7 @@ public final class ConsulSource implements CatalogSource {
       return () -> {};
     }
     interest.onWatch(name);
-    onWanted.accept(name);
+    follow(name);
     AtomicBoolean open = new AtomicBoolean(true);
     return () -> {
       if (open.getAndSet(false)) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A response causes work only for its own query. Once a second, the engine also ends the queries
  * that have become idle and lets the results age. It has no clock and no thread: it belongs to the
- * thread of a {@link ConsulDriver}.
+ * thread of a {@code ConsulDriver}.
  */
 final class ReadEngine {
   /** The idle time of a name that Consul does not have, while some names have to be polled. */
