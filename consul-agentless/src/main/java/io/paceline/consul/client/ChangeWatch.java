@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class ChangeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
 
-  /** Proxies often cut a request after 60 s. */
+  /** No probe notices a frozen server, so only the end of the wait does. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
   private static final Duration GAP = Duration.ofSeconds(1);
@@ -30,7 +30,7 @@ public final class ChangeWatch implements AutoCloseable {
   }
 
   private final ServerGroup servers;
-  private final ConsulRequest query;
+  private final List<String> path;
   private final Listener listener;
   private final Backoff backoff;
   private final Alarm next;
@@ -42,13 +42,8 @@ public final class ChangeWatch implements AutoCloseable {
 
   /** Starts watching the path below {@code /v1}. */
   public ChangeWatch(ServerGroup servers, List<String> path, Listener listener) {
-    Duration wait = Collections.min(List.of(servers.config().blockingQueryWait(), WAIT_MAX));
-    Duration deadline = ConsulRequest.blockingDeadline(servers.config(), wait);
     this.servers = servers;
-    this.query =
-        ConsulRequest.get(deadline, path.toArray(String[]::new))
-            .with(ReadConsistency.STALE)
-            .with("wait", wait.toMillis() + "ms");
+    this.path = path;
     this.listener = listener;
     this.backoff = Backoff.withFullJitter(GAP, Duration.ofSeconds(30), servers.random());
     this.server = servers.pick(null);
@@ -57,6 +52,12 @@ public final class ChangeWatch implements AutoCloseable {
   }
 
   private void ask() {
+    Duration wait = Collections.min(List.of(servers.blockingWait(), WAIT_MAX));
+    Duration deadline = ConsulRequest.blockingDeadline(servers.config(), wait);
+    ConsulRequest query =
+        ConsulRequest.get(deadline, path.toArray(String[]::new))
+            .with(ReadConsistency.STALE)
+            .with("wait", wait.toMillis() + "ms");
     Pending<Long> answered =
         servers
             .sendTo(server, query.with("index", Long.toString(index)))
@@ -79,7 +80,7 @@ public final class ChangeWatch implements AutoCloseable {
   }
 
   private void onFailure(ConsulException e) {
-    log.debug("could not watch {}; retrying: {}", query, e.getMessage());
+    log.debug("could not watch {}; retrying: {}", path, e.getMessage());
     server = servers.pick(server);
     index = 0;
     askAgain(backoff.nextNanos());

@@ -92,6 +92,11 @@ public record ConsulRequest(
     return query.containsKey("index");
   }
 
+  /** Whether it names an index to wait for. With the index 0, a server responds at once. */
+  boolean waitsForChange() {
+    return !query.getOrDefault("index", "0").equals("0");
+  }
+
   /** Path and query as they go over the wire; in logs too, as they hold no secret. */
   public String target() {
     String path = segments.stream().map(s -> "/" + escape(s)).collect(Collectors.joining());

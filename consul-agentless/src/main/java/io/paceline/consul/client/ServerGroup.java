@@ -54,6 +54,7 @@ public final class ServerGroup implements AutoCloseable {
   private final ConsulConfig config;
   private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
   private final ConsulDriver driver;
+  private final BlockingWait blockingWait;
 
   private final AtomicBoolean outage = new AtomicBoolean();
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
@@ -81,6 +82,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private ServerGroup(ConsulConfig config, @Nullable HttpTransport transport, ConsulDriver driver) {
     this.config = config;
+    this.blockingWait = new BlockingWait(config.blockingQueryWait());
     this.transport = transport;
     this.driver = driver;
     config.servers().forEach(server -> breakers.put(server, new CircuitBreaker()));
@@ -195,10 +197,31 @@ public final class ServerGroup implements AutoCloseable {
    */
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     requests.increment();
+    long askedAt = driver.nanoTime();
     return driver
         .send(server, request)
-        .map(response -> accept(server, request, response))
-        .recover(e -> Pending.failed(noted(server, request, e)));
+        .map(
+            response -> {
+              ConsulResponse accepted = accept(server, request, response);
+              blockingWait.onResponse(askedAt, driver.nanoTime());
+              return accepted;
+            })
+        .recover(
+            e -> {
+              boolean early = driver.nanoTime() - askedAt < request.deadline().toNanos();
+              if (early && request.waitsForChange()) {
+                blockingWait.onCut(askedAt, driver.nanoTime());
+              }
+              throw noted(server, request, e);
+            });
+  }
+
+  /**
+   * Returns how long a blocking query should wait. It is less than configured if a proxy has cut
+   * such queries. Call it on the driver's thread.
+   */
+  public Duration blockingWait() {
+    return blockingWait.get();
   }
 
   private ConsulResponse accept(

@@ -18,7 +18,7 @@ import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  *       log. Its instances are shown meanwhile, as stale.
  *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
  *       empty during a failure. The result is then stale until the owners could register again.
- *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
- *       network path: the wait of all queries shrinks to 0.8 of that, but not below 10 s.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
  * </ol>
@@ -53,8 +51,6 @@ final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown("Consul's ACLs deny the read");
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
-  private static final Duration WAIT_MIN = Duration.ofSeconds(10);
-  private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int IDLE_ANSWERS_MAX = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
@@ -65,7 +61,7 @@ final class BlockingQuery {
   private final ReadConsistency consistency;
   private final Duration maxStale;
   private final ConsulConfig config;
-  private final AtomicLong waitMillis;
+  private final Supplier<Duration> wait;
   private final Backoff backoff;
 
   private final TokenBucket pace;
@@ -78,7 +74,6 @@ final class BlockingQuery {
   private long askedAt;
   private boolean blocking;
   private boolean doubtful;
-  private long lastCutNanos;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
@@ -90,19 +85,19 @@ final class BlockingQuery {
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
 
-  /** The wait is that of a blocking request, shared with the other queries of the catalog. */
+  /** Creates a query that asks for the wait anew before each blocking request. */
   BlockingQuery(
       List<String> path,
       ConsulCatalogConfig reads,
       ConsulConfig config,
-      AtomicLong waitMillis,
+      Supplier<Duration> wait,
       Backoff backoff,
       long nowNanos) {
     this.path = path;
     this.consistency = reads.consistency();
     this.maxStale = reads.maxStale();
     this.config = config;
-    this.waitMillis = waitMillis;
+    this.wait = wait;
     this.backoff = backoff;
     this.pace = new TokenBucket(1, 2);
     this.slowPace = new TokenBucket(1 / 15.0, 1);
@@ -150,11 +145,13 @@ final class BlockingQuery {
             .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
     return !blocking
         ? request
-        : request.with("index", Long.toString(index.value())).with("wait", waitMillis.get() + "ms");
+        : request
+            .with("index", Long.toString(index.value()))
+            .with("wait", wait.get().toMillis() + "ms");
   }
 
   private Duration deadline() {
-    return ConsulRequest.blockingDeadline(config, Duration.ofMillis(waitMillis.get()));
+    return ConsulRequest.blockingDeadline(config, wait.get());
   }
 
   /** Other requests have failed recently, so a server may have just restarted. */
@@ -204,7 +201,6 @@ final class BlockingQuery {
     trusted |= knowsLeader && !doubtful;
     unconfirmed = doubtful;
     failure = null;
-    lastCutNanos = blocking ? 0 : lastCutNanos;
     if (!doubtful) {
       backoff.reset();
     }
@@ -219,28 +215,14 @@ final class BlockingQuery {
    *
    * @return the delay before the retry
    */
-  long onFailure(long nowNanos, ConsulException e) {
+  long onFailure(ConsulException e) {
     failure = e.kind();
     sawFailure = true;
-    noticeCut(nowNanos - askedAt);
     if (e.kind() != Kind.OVERLOADED || doubtful) {
       index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
     }
     doubtful = false;
     return backoff.nextNanos();
-  }
-
-  private void noticeCut(long tookNanos) {
-    boolean early = tookNanos < deadline().toNanos();
-    if (!blocking || !early || tookNanos < CUT_MIN_NANOS) {
-      return;
-    }
-    boolean again = lastCutNanos > 0 && Math.abs(tookNanos - lastCutNanos) < lastCutNanos / 5;
-    lastCutNanos = again ? 0 : tookNanos;
-    if (again) {
-      Duration shorter = Duration.ofNanos(tookNanos).multipliedBy(4).dividedBy(5);
-      waitMillis.set(Math.max(shorter.toMillis(), WAIT_MIN.toMillis()));
-    }
   }
 
   /**

@@ -158,7 +158,7 @@ final class QueryFollower {
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
-    endRequest(Math.max(query.onFailure(now(), e) + spread, query.reserve(now())));
+    endRequest(Math.max(query.onFailure(e) + spread, query.reserve(now())));
     onChange.accept(this);
   }
 

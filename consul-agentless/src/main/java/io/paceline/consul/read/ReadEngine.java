@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,6 @@ final class ReadEngine {
   private final Interest interest;
   private final MemorySource published;
   private final List<String> configured;
-  private final AtomicLong waitMillis;
   private final ServerMonitor monitor;
   private final QueryScheduler scheduler;
   private final SessionWatch sessions;
@@ -76,12 +74,11 @@ final class ReadEngine {
         config.followAll()
             ? List.of(ALL)
             : config.services().stream().filter(OneService::canRead).map(Names::lowerCase).toList();
-    this.waitMillis = new AtomicLong(servers.config().blockingQueryWait().toMillis());
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.update = new Alarm(servers.driver(), this::update);
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
     this.scheduler = new QueryScheduler(servers, monitor);
-    this.sessions = new SessionWatch(servers, monitor, waitMillis, this::onVerdict);
+    this.sessions = new SessionWatch(servers, monitor, this::onVerdict);
     this.publisher = new SnapshotPublisher(published, sessions::corrected);
     this.context =
         new QueryFollower.Context(
@@ -253,7 +250,12 @@ final class ReadEngine {
     Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     BlockingQuery rules =
         new BlockingQuery(
-            part.path(), config, servers.config(), waitMillis, backoff, servers.nanoTime());
+            part.path(),
+            config,
+            servers.config(),
+            servers::blockingWait,
+            backoff,
+            servers.nanoTime());
     QueryFollower query =
         new QueryFollower(context, part, rules, changed -> onResponse(name, changed));
     running.put(name, query);

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +83,6 @@ final class SessionWatch {
 
   private final ServerGroup servers;
   private final ServerMonitor monitor;
-  private final AtomicLong waitMillis;
   private final Consumer<String> onVerdict;
   private final Alarm nextList;
   private final Map<Key, Owner> owners = new LinkedHashMap<>();
@@ -105,14 +103,9 @@ final class SessionWatch {
    *
    * @param onVerdict receives the name of each query that must be shown again, or may now be shown
    */
-  SessionWatch(
-      ServerGroup servers,
-      ServerMonitor monitor,
-      AtomicLong waitMillis,
-      Consumer<String> onVerdict) {
+  SessionWatch(ServerGroup servers, ServerMonitor monitor, Consumer<String> onVerdict) {
     this.servers = servers;
     this.monitor = monitor;
-    this.waitMillis = waitMillis;
     this.onVerdict = onVerdict;
     this.nextList = new Alarm(servers.driver(), this::readList);
   }
@@ -233,7 +226,7 @@ final class SessionWatch {
   }
 
   private void readList() {
-    Duration wait = Duration.ofMillis(waitMillis.get());
+    Duration wait = servers.blockingWait();
     ConsulRequest request =
         index.isStart()
             ? get(servers.requestDeadline(), "session", "list")

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +44,7 @@ final class BlockingQueryTest {
         List.of("health", "service", "web"),
         ConsulCatalogConfig.builder().consistency(consistency).build(),
         ConsulConfig.of("a"),
-        new AtomicLong(55_000),
+        () -> Duration.ofSeconds(55),
         Backoff.withFullJitter(
             Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),
         clock.getAsLong());
@@ -78,7 +77,7 @@ final class BlockingQueryTest {
 
   private void failAfter(Duration took, ConsulException e) {
     clock.advance(took);
-    web.onFailure(clock.getAsLong(), e);
+    web.onFailure(e);
   }
 
   private Freshness freshness() {
@@ -259,7 +258,7 @@ final class BlockingQueryTest {
       int requests = 0;
       while (clock.getAsLong() - end < 0) {
         requests++;
-        long least = failing.onFailure(0, new ConsulException(kind, "at once"));
+        long least = failing.onFailure(new ConsulException(kind, "at once"));
         clock.to(clock.getAsLong() + Math.max(least, failing.reserve(clock.getAsLong())));
       }
       assertThat(requests).as("%s", kind).isBetween(5, 2 * 300);
@@ -330,34 +329,6 @@ final class BlockingQueryTest {
     }
     assertThat(inFirstMinute).isBetween(10, 20);
     assertThat(requests).isBetween(20, 50);
-  }
-
-  @Test
-  void connection_cut_twice_after_the_same_time_shortens_the_wait() throws ConsulException {
-    Duration cut = Duration.ofSeconds(30);
-    for (int i = 0; i < 2; i++) {
-      ask(A);
-      answer(index(42), ONE);
-      assertThat(ask(A).target()).contains("wait=55000ms");
-      failAfter(cut, i == 0 ? broken() : new ConsulException(Kind.SERVER_ERROR, "504"));
-    }
-    ask(A);
-    answer(index(42), ONE);
-    assertThat(ask(A).target()).contains("wait=24000ms");
-  }
-
-  @Test
-  void wait_is_not_shortened_below_10_s_nor_by_a_server_that_just_goes_down()
-      throws ConsulException {
-    for (long seconds : new long[] {6, 6, 6, 6, 1, 1, 0, 0}) {
-      ask(A);
-      answer(index(42), ONE);
-      ask(A);
-      failAfter(Duration.ofSeconds(seconds), broken());
-    }
-    ask(A);
-    answer(index(42), ONE);
-    assertThat(ask(A).target()).contains("wait=10000ms");
   }
 
   @Test

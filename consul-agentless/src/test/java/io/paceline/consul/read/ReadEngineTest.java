@@ -300,6 +300,19 @@ final class ReadEngineTest {
     reader.within(2, () -> port("web") == 81);
   }
 
+  @Test
+  void wait_shrinks_when_a_proxy_keeps_cutting_the_queries() {
+    reader.current("web");
+    for (int i = 0; i < 2; i++) {
+      reader.pass(60);
+      reader.driver.setLink(Link.REFUSED);
+      reader.driver.setLink(Link.UP);
+    }
+    reader.pass(5);
+
+    assertThat(reader.requests("/service/web")).last().asString().containsPattern("wait=4\\d{4}ms");
+  }
+
   private static void impair(ModelServer server, boolean frozen) {
     if (frozen) {
       server.setFrozen(true);
