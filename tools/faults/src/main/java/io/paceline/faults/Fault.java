@@ -1,16 +1,16 @@
 package io.paceline.faults;
 
-import static io.paceline.faults.Claim.APPLICATIONS;
-import static io.paceline.faults.Claim.CERTIFICATES;
-import static io.paceline.faults.Claim.CLOCK;
-import static io.paceline.faults.Claim.CONSUL_SERVERS;
-import static io.paceline.faults.Claim.DISK;
-import static io.paceline.faults.Claim.GOSSIP_KEYS;
-import static io.paceline.faults.Claim.LINK;
-import static io.paceline.faults.Claim.NETWORK;
-import static io.paceline.faults.Claim.PRINTER;
-import static io.paceline.faults.Claim.PROCESS;
-import static io.paceline.faults.Claim.WHOLE_POOL;
+import static io.paceline.faults.FaultClaim.APPLICATIONS;
+import static io.paceline.faults.FaultClaim.CERTIFICATES;
+import static io.paceline.faults.FaultClaim.CLOCK;
+import static io.paceline.faults.FaultClaim.CONSUL_SERVERS;
+import static io.paceline.faults.FaultClaim.DISK;
+import static io.paceline.faults.FaultClaim.GOSSIP_KEYS;
+import static io.paceline.faults.FaultClaim.LINK;
+import static io.paceline.faults.FaultClaim.NETWORK;
+import static io.paceline.faults.FaultClaim.PRINTER;
+import static io.paceline.faults.FaultClaim.PROCESS;
+import static io.paceline.faults.FaultClaim.WHOLE_POOL;
 import static io.paceline.faults.Target.ALL_BUT_THE_SEED;
 import static io.paceline.faults.Target.ANY_GATEWAY;
 import static io.paceline.faults.Target.ANY_MEMBER;
@@ -96,8 +96,7 @@ enum Fault {
   NEW_ADDRESS(ANY_MOVABLE, Fault::newAddress, PROCESS, NETWORK),
 
   /** A member is killed, and returns with another address. */
-  RETURN_ELSEWHERE(
-      ANY_MOVABLE, at -> at.machine().stopped("KILL", () -> newAddress(at)), PROCESS, NETWORK),
+  RETURN_ELSEWHERE(ANY_MOVABLE, Fault::returnElsewhere, PROCESS, NETWORK),
 
   /** The time of day jumps by up to an hour in either direction, and later jumps back. */
   CLOCK_JUMP(
@@ -190,9 +189,9 @@ enum Fault {
 
   final Target target;
   final Script script;
-  private final List<Claim> claims;
+  private final List<FaultClaim> claims;
 
-  Fault(Target target, Script script, Claim... claims) {
+  Fault(Target target, Script script, FaultClaim... claims) {
     this.target = target;
     this.script = script;
     this.claims = List.of(claims);
@@ -231,6 +230,16 @@ enum Fault {
   private static void newAddress(Scene at) throws IOException {
     at.machine().move();
     at.hold(5, 10).run();
+  }
+
+  private static void returnElsewhere(Scene at) throws IOException {
+    at.machine()
+        .stopped(
+            "KILL",
+            () -> {
+              at.hold(0, 15).run();
+              at.machine().move();
+            });
   }
 
   private static void hangingChecks(Scene at) throws IOException {

@@ -45,7 +45,7 @@ public final class FaultInjection implements Callable<Integer> {
   /** A starvation is recorded some seconds late, and may still excuse the latest answers. */
   private static final Duration JUDGING_DELAY = Duration.ofSeconds(5);
 
-  /** After the heal, every client must have had time to ask twice while all answers are due. */
+  /** Long enough for every client to ask twice after the last bound of the sixth guarantee. */
   private static final long AFTER_HEAL_MILLIS_MIN = Bounds.RECOVERY_MILLIS + 5_000;
 
   /** Not a guarantee: six JVMs start at once, perhaps on a busy machine. */

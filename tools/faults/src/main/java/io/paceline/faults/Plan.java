@@ -105,7 +105,8 @@ final class Plan {
 
   /** The first fault is extended by the delay of the second, so that it cannot be over by then. */
   private void addPair(String datacenter, List<Strike> strikes) {
-    Optional<Choice> first = choose(datacenter, strikes, Comparator.comparing(uses::get), Set.of());
+    Optional<Choice> first =
+        choose(datacenter, strikes, Comparator.comparing(this::usesOf), Set.of());
     if (first.isEmpty()) {
       return;
     }
@@ -113,7 +114,7 @@ final class Plan {
     strikes.add(strike(first.get(), datacenter, Duration.ZERO, delay));
     Fault partner = first.get().fault();
     Comparator<Fault> order =
-        Comparator.<Fault, Integer>comparing(uses::get)
+        Comparator.<Fault, Integer>comparing(this::usesOf)
             .thenComparing(fault -> usedPairs.contains(EnumSet.of(fault, partner)));
     choose(datacenter, strikes, order, Set.of(partner))
         .ifPresent(
@@ -121,6 +122,10 @@ final class Plan {
               strikes.add(strike(second, datacenter, delay, Duration.ZERO));
               usedPairs.add(EnumSet.of(partner, second.fault()));
             });
+  }
+
+  private int usesOf(Fault fault) {
+    return uses.getOrDefault(fault, 0);
   }
 
   private Optional<Choice> choose(

@@ -38,7 +38,7 @@ class SimulatedGuaranteesTest {
     System.out.println("guarantees of " + members + " members, from the seed " + first);
     List<String> failures = new ArrayList<>();
     for (long seed = first; seed < first + SEEDS; seed++) {
-      Verdict verdict = checker.apply(new SimulatedRun(seed, members).history());
+      Verdict verdict = checker.apply(new SimulatedHistory(seed, members).facts());
       if (!verdict.passed()) {
         String timeline = verdict.timelines().stream().findFirst().orElse("");
         failures.add("seed " + seed + "\n" + timeline + verdict.summary());

@@ -1,5 +1,7 @@
 package io.paceline.faults.check;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.faults.history.Fact.Outage;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,9 @@ final class ImpliedOutages {
       List<Outage> recorded, Map<String, String> datacenters, List<String> gateways) {
     List<Outage> all = new ArrayList<>(recorded);
     for (List<String> pool :
-        GroundTruth.index(datacenters.keySet().stream(), datacenters::get).values()) {
+        GroundTruth.index(
+                datacenters.keySet().stream(), host -> requireNonNull(datacenters.get(host)))
+            .values()) {
       for (String member : pool) {
         all.addAll(outnumbered(member, pool, recorded));
       }

@@ -37,7 +37,7 @@ import java.util.Map;
  * real runs. The members are the production engines. As in a real run, the faults come in pairs
  * that overlap, and each member is asked for each service all the time.
  */
-final class SimulatedRun {
+final class SimulatedHistory {
   private static final String DATACENTER = "paris";
   private static final String SHARED_SERVICE = "web";
   private static final int ROUNDS = 4;
@@ -72,7 +72,7 @@ final class SimulatedRun {
   private int ports;
   private boolean isHealed;
 
-  SimulatedRun(long seed, int members) {
+  SimulatedHistory(long seed, int members) {
     random = new SeededRandom(SeededRandom.mix(seed));
     simulation =
         new Simulation(
@@ -88,7 +88,7 @@ final class SimulatedRun {
   }
 
   /** Runs the seed, and returns what happened. */
-  List<Fact> history() {
+  List<Fact> facts() {
     for (VirtualNode node : nodes) {
       recorder.add(new Addressed(0, node.name(), node.address().host()));
       recorder.add(new Watching(0, observer(node), services));

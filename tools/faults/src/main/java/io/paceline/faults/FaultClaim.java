@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * A part of the testbed that a fault needs for itself. Faults overlap freely unless they claim the
  * same part: a member can be killed while it is cut off, but not while it is paused.
  */
-enum Claim {
+enum FaultClaim {
   PROCESS,
   NETWORK,
   DISK,
