@@ -12,13 +12,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the local member is cut off from its cluster, rather than its peers dead (ADR
- * 70). It sends nothing.
+ * Decides whether the local member is cut off from its cluster, rather than its peers dead (ADR 70
+ * and 123). It sends nothing.
  *
  * <p>When a peer is declared dead, it looks at the time since that peer became suspect. The member
  * is isolated if it has heard from fewer peers in that time than it has lost, or than half of its
  * peers. Suspect peers count as lost, so the verdict comes with the first death. In a large cluster
  * a member hears from few peers within seconds, so there {@link #WITNESSES} stand in for half.
+ *
+ * <p>A suspicion that no peer confirms takes half a minute to expire. A member that hears no peer
+ * at all does not wait for that, and judges after {@link #SILENT_PROBES}.
  *
  * <p>A peer whose host refuses connections has crashed, so it counts neither as lost nor as a peer.
  * {@link LostPeerChecks} finds that out.
@@ -29,6 +32,9 @@ final class IsolationDetector {
 
   /** Probes and the broadcasts of one suspicion bring packets from about twice as many peers. */
   private static final int WITNESSES = 6;
+
+  /** In this many probe intervals, a member that is in contact is pinged several times. */
+  private static final int SILENT_PROBES = 8;
 
   private record Death(String peer, long suspectedNanos) {}
 
@@ -45,7 +51,16 @@ final class IsolationDetector {
   private final Map<String, Long> heard = new HashMap<>();
 
   private final List<Death> unjudged = new ArrayList<>();
+  private final long silenceMaxNanos;
+
+  /** While a peer is lost: since when the member has heard no peer. */
+  private long silentSinceNanos;
+
   private @Nullable Long isolatedSinceNanos;
+
+  IsolationDetector(Duration probeInterval) {
+    silenceMaxNanos = SILENT_PROBES * probeInterval.toNanos();
+  }
 
   /** When the suspicion began that led to the isolation; null if the member is not isolated. */
   @Nullable Long isolatedSinceNanos() {
@@ -60,6 +75,7 @@ final class IsolationDetector {
   void onHeard(long nowNanos, String peer) {
     if (isListening() && !suspects.containsKey(peer) && !dead.containsKey(peer)) {
       heard.put(peer, nowNanos);
+      silentSinceNanos = nowNanos;
     }
   }
 
@@ -70,6 +86,9 @@ final class IsolationDetector {
   }
 
   void onSuspect(long nowNanos, String peer) {
+    if (!isListening()) {
+      silentSinceNanos = nowNanos;
+    }
     heard.remove(peer);
     suspects.putIfAbsent(peer, nowNanos);
   }
@@ -127,6 +146,12 @@ final class IsolationDetector {
       }
     }
     unjudged.clear();
+    boolean hasSuspect = suspects.size() > gone.size();
+    if (isolatedSinceNanos == null
+        && hasSuspect
+        && nowNanos - silentSinceNanos >= silenceMaxNanos) {
+      judgeSince(silentSinceNanos + 1, peersUp); // without the peer that was heard last
+    }
     if (isolatedSinceNanos != null && hasEnded(nowNanos - isolatedSinceNanos, peersUp)) {
       isolatedSinceNanos = null;
       dead.clear();

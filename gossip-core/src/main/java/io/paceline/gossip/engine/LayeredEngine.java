@@ -69,7 +69,7 @@ public final class LayeredEngine implements GossipEngine {
   private final CatalogProtocol catalog;
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
-  private final IsolationDetector isolation = new IsolationDetector();
+  private final IsolationDetector isolation;
   private final RestartingPeers restarting = new RestartingPeers();
   private final CatalogFreshness freshness;
   private final DeliveryGate deliveries;
@@ -110,6 +110,7 @@ public final class LayeredEngine implements GossipEngine {
     this.random = random;
     this.out = out;
     deliveries = new DeliveryGate(out);
+    isolation = new IsolationDetector(config.swim().probe().interval());
 
     swim =
         new SwimProtocol(

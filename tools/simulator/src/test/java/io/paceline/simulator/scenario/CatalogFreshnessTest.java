@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member's catalog is current, stale or unknown. Each member owns a service of its name. */
 class CatalogFreshnessTest {
@@ -153,6 +154,14 @@ class CatalogFreshnessTest {
     assertThat(rest).allMatch(node -> freshness(node).isCurrent() != even);
     simulation.heal();
     await(new Agreement(simulation)::holds, ofMinutes(3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5, 12})
+  void a_member_that_hears_no_peer_is_stale_long_before_it_declares_one_dead(int size) {
+    List<VirtualNode> all = cluster(size);
+    simulation.split(List.of(all.subList(0, 1), all.subList(1, size)));
+    await(() -> freshness(all.get(0)).isStale(), ofSeconds(12));
   }
 
   /** The cuts end at about the time at which the smaller side declares its first peer dead. */
