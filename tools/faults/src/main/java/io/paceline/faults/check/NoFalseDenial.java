@@ -97,8 +97,13 @@ final class NoFalseDenial implements Guarantee {
       String host = key.observer().host();
       String[] path = isRemote ? new String[] {host, Outage.WAN} : new String[] {host};
       for (Span healthy : healthyAndReachable(truth, instance, isRemote)) {
+        // The run has seen each instance that was registered before it settled. An outage of that
+        // time may still have effects.
+        boolean beginsWithChange =
+            truth.changes(instance).stream()
+                .anyMatch(one -> one.atMillis() == healthy.fromMillis());
         long visibleMillis =
-            healthy.fromMillis() <= settledMillis
+            beginsWithChange && healthy.fromMillis() <= settledMillis
                 ? settledMillis
                 : truth.deadline(
                     healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseDenial::delays, path);

@@ -116,6 +116,13 @@ class NoFalseDenialTest {
   }
 
   @Test
+  void an_outage_just_before_the_run_settles_has_its_30_seconds_too() {
+    history.add(new Outage(100, 900, "owner", Outage.Kind.CUT_OFF)).answers(PEER, DENIED, 30, 31);
+
+    assertThat(history.violations(guarantee)).containsExactly(31);
+  }
+
+  @Test
   void a_slow_response_is_no_outage() {
     history.add(new Answered(50_000, 55_000, OWNER, "web", Reply.none("timed out")));
 
