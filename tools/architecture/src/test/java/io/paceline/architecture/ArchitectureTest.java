@@ -356,6 +356,7 @@ class ArchitectureTest {
     String handleKeywords =
         "HealthStatus|HttpCheckRequest|LocalService|HttpTransport|ConsulAddress|NodeIdentity"
             + "|HttpCaller|HostGuard|Normalizer|HttpProbe|PacelineServiceRegistry"
+            + "|StreamedResponse"
             + "|Browser|BrowserCache"; // these two look up the keys of JmDNS
     // Consul itself folds Unicode in IDs and JSON fields, and these predict what it does.
     String followConsul =
