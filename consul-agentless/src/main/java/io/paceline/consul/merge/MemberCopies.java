@@ -124,7 +124,7 @@ final class MemberCopies {
       return Set.of();
     }
     Map<String, ServiceEntry> written = byIdentity(copies, this::identityOf);
-    boolean noneTakesCalls = copies.entries().stream().noneMatch(MemberCopies::takesCalls);
+    boolean noneTakesCalls = isDenial(copies);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
       String key = InstanceIdentity.ofGossip(original).key();
@@ -191,8 +191,12 @@ final class MemberCopies {
    * Whether no copy takes calls, although a member that registers in Consul has such an instance.
    */
   boolean lackWhatMembersHave(ServiceView copies) {
-    return copies.entries().stream().noneMatch(MemberCopies::takesCalls)
-        && areExpected(copies.service());
+    return isDenial(copies) && areExpected(copies.service());
+  }
+
+  /** Returns whether no instance of the view takes calls. */
+  static boolean isDenial(ServiceView view) {
+    return view.entries().stream().noneMatch(MemberCopies::takesCalls);
   }
 
   /** Whether a member has a healthy instance of this service, and registers it in Consul. */

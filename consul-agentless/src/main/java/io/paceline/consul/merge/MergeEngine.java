@@ -293,8 +293,8 @@ final class MergeEngine {
    * Returns Consul's view with what gossip can correct. It is stale if a write is overdue.
    *
    * <p>A service that is left without an instance that takes calls, although a member has one, is
-   * unknown at once if Consul has a reason to be behind: after a start or an outage, or while it
-   * has outdated copies. At other times the difference is at first the usual round trip.
+   * unknown at once. The exception is a service that was rightly denied until now: its first
+   * instance gets the time of a write to reach Consul.
    */
   private ServiceView corrected(ServiceView theirs, MemberCopies copies) {
     String service = theirs.service();
@@ -302,10 +302,12 @@ final class MergeEngine {
     boolean current = theirs.freshness().isCurrent();
     Freshness written =
         pending.update(service, current ? copies.unwritten(kept) : Set.of(), driver.nanoTime());
+    ServiceView before = published.snapshot().service(service);
     boolean steady =
         current
             && kept.equals(theirs)
-            && published.snapshot().service(service).freshness().isCurrent();
+            && before.freshness().isCurrent()
+            && MemberCopies.isDenial(before);
     return withDoubt(
         kept,
         !steady && copies.lackWhatMembersHave(kept)

@@ -129,6 +129,18 @@ final class MergeEngineTest {
   }
 
   @Test
+  void service_is_not_denied_when_consul_loses_an_instance_that_gossip_still_has() {
+    assertThat(lookUp("api").entries()).hasSize(1);
+
+    consul.put("catalog/deregister", "{Node:paceline-peer}");
+    reader.within(3, () -> merged.lookup("api").isEmpty());
+    assertThat(merged.lookup("api").isUnknown()).isTrue();
+
+    gossip.remove("api");
+    assertThat(lookUp("api").isAbsent()).isTrue();
+  }
+
+  @Test
   void change_of_one_service_consults_only_the_owners_of_that_service() {
     int amongFew = membersConsultedForOneChange(81);
     for (int i = 0; i < 300; i++) {
