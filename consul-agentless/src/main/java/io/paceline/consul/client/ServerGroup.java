@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client behind {@code ConsulServers}. A request goes to a random server that has not failed
- * recently, and fails over to the next if that may help. Retrying after all have failed is up to
- * the caller.
+ * The client behind {@code ConsulServers}. The first request goes to a random server, and later
+ * ones stay with it. A request fails over to another server that has not failed recently, if that
+ * may help. Retrying after all have failed is up to the caller.
  *
  * <p>It reads the time and sends its requests through its {@link ConsulDriver}, on whose thread the
  * engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
@@ -65,6 +65,13 @@ public final class ServerGroup implements AutoCloseable {
   private final LongAdder requests = new LongAdder();
   private volatile Optional<String> defaultAclPolicy = Optional.empty();
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
+
+  /**
+   * The server that {@link #send} tries first. A frozen server executes its requests when it thaws,
+   * after the newer ones that went elsewhere, so as few as possible should find one. It belongs to
+   * the driver's thread.
+   */
+  private @Nullable ConsulAddress lastUsed;
 
   /** Fields that this cluster's servers do not know; left out from then on. */
   private final Set<String> unknownFields = new TreeSet<>();
@@ -174,12 +181,17 @@ public final class ServerGroup implements AutoCloseable {
    * last server's failure. Call it on the driver's thread.
    */
   public Pending<ConsulResponse> send(ConsulRequest request) {
-    return failOver(order(null).iterator(), request);
+    List<ConsulAddress> order = new ArrayList<>(order(null));
+    if (lastUsed != null && order.remove(lastUsed)) {
+      order.add(0, lastUsed);
+    }
+    return failOver(order.iterator(), request);
   }
 
   private Pending<ConsulResponse> failOver(
       Iterator<ConsulAddress> remaining, ConsulRequest request) {
     ConsulAddress server = remaining.next();
+    lastUsed = server;
     return sendTo(server, request)
         .recover(
             e -> {

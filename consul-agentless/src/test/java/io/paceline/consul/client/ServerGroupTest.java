@@ -73,6 +73,14 @@ final class ServerGroupTest {
   }
 
   @Test
+  void requests_stay_with_a_server_that_responds() throws ConsulException {
+    for (int i = 0; i < 20; i++) {
+      call(servers);
+    }
+    assertThat(asked).containsOnly(asked.get(0));
+  }
+
+  @Test
   void next_server_is_asked_while_that_may_help() throws ConsulException {
     statuses.put("a", 0);
     statuses.put("b", 500);
@@ -107,18 +115,14 @@ final class ServerGroupTest {
   }
 
   @Test
-  void server_that_failed_is_left_alone_and_tried_again_later() throws ConsulException {
-    statuses.put("a", 0);
-    for (int i = 0; i < 20; i++) {
-      call(servers);
-    }
-    assertThat(asked.stream().filter("a"::equals).count()).isEqualTo(1);
-    statuses.clear();
+  void server_that_failed_is_left_alone_and_tried_again_later() {
+    statuses.putAll(Map.of("a", 0, "b", 500, "c", 500));
+    failure();
+    failure();
+    assertThat(asked).containsOnlyOnce("a");
     consul.time().runFor(Duration.ofSeconds(6));
     asked.clear();
-    for (int i = 0; i < 20; i++) {
-      call(servers);
-    }
+    failure();
     assertThat(asked).contains("a");
   }
 
