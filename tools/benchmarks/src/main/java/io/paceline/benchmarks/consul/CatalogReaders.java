@@ -96,7 +96,8 @@ public final class CatalogReaders {
           } else if (!catalog.lookup(service).isEmpty() && first.getAndSet(false)) {
             loaded.release();
           }
-        });
+        },
+        Runnable::run); // the threads of a pool for listeners would spoil the count
   }
 
   private Host consulClient(int number) throws IOException, InterruptedException {
