@@ -88,6 +88,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- The gossip of the members in ConsulSimulationTest. -->
+          <groupId>io.paceline</groupId>
+          <artifactId>simulator</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
           <groupId>org.testcontainers</groupId>
           <artifactId>testcontainers</artifactId>

@@ -61,13 +61,13 @@ public final class GossipCluster implements Cluster {
     return node.registry();
   }
 
-  private static ClusterMember after(MembershipEvent event) {
+  static ClusterMember after(MembershipEvent event) {
     return event instanceof MembershipEvent.Reaped
         ? new Snapshot(event.member().name(), event.member().tags(), Status.REAPED)
         : snapshot(event.member());
   }
 
-  private static ClusterMember snapshot(Member member) {
+  static ClusterMember snapshot(Member member) {
     Status status =
         switch (member.status()) {
           case ALIVE, LEAVING -> member.crashed() ? Status.FAILED : Status.ALIVE;

@@ -56,6 +56,9 @@ public final class ConsulModel {
     }
   }
 
+  /** Gets each write that the leader has executed, apart from the renewals of sessions. */
+  public Consumer<String> writeLog = line -> {};
+
   private final VirtualTime time;
   private final RandomGenerator random;
   private final List<ModelServer> servers = new ArrayList<>();
@@ -226,11 +229,18 @@ public final class ConsulModel {
 
   /** Executes a write at the leader. */
   ModelResponse write(ModelRequest request) {
+    ModelResponse response;
     try {
-      return ModelResponse.of(200, execute(request, policyOf(request.token())));
+      response = ModelResponse.of(200, execute(request, policyOf(request.token())));
     } catch (Refusal refusal) {
-      return refusal.response();
+      response = refusal.response();
     }
+    if (!request.endpoint().equals("session/renew")) {
+      writeLog.accept(
+          String.join(
+              " ", request.token(), request.target(), "->", response.body(), request.body()));
+    }
+    return response;
   }
 
   private String execute(ModelRequest request, AclPolicy policy) {
@@ -311,6 +321,7 @@ public final class ConsulModel {
         lifetime,
         () -> {
           if (sessionDeadlines.remove(id, now()) && committed.session(id) != null) {
+            writeLog.accept("the session " + id + " of " + text(session, "Node") + " expires");
             commit(AclPolicy.ALL, writes -> writes.destroySession(id));
           }
         });

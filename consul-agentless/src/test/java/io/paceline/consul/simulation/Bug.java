@@ -1,0 +1,110 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.simulation.Faults.Kind;
+import io.paceline.consul.simulation.Guarantees.Guarantee;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A deliberate bug, with the guarantee that it breaks. Each sits between the engines and the
+ * network, where it has the same effect as the mistake in an engine that its name describes.
+ */
+enum Bug {
+  NONE(Guarantee.MEMBERS_SURVIVE, Kind.values()),
+
+  /** Takes an error, such as that for a deleted token, for an empty list. */
+  ERROR_IS_EMPTY(Guarantee.NO_FALSE_DENIAL, Kind.TOKEN_DELETED),
+
+  /** Believes a server that has lost the leader. */
+  IGNORES_LAST_CONTACT(Guarantee.NO_DEAD_INSTANCE, Kind.SERVER_ISOLATED),
+
+  /** Never marks or removes the node of a dead peer. */
+  NEVER_REAPS(Guarantee.VIEWS_BECOME_EQUAL, Kind.HOST_LOST_FOR_GOOD),
+
+  /** Forgets a timer at each failed request. */
+  LEAKS_AT_ERRORS(Guarantee.NOTHING_GROWS, Kind.TOKEN_DELETED),
+
+  /** Does not expect that a session can be gone. */
+  THROWS_AT_LOST_SESSION(Guarantee.MEMBERS_SURVIVE, Kind.DATA_LOST),
+
+  /** Does not read again after a refusal. */
+  GIVES_UP_AFTER_A_REFUSAL(Guarantee.ALWAYS_AN_ANSWER, Kind.TOKEN_DELETED);
+
+  private static final ConsulResponse.Headers HEALTHY =
+      ConsulResponse.Headers.parse(
+          Map.of("X-Consul-Index", "1", "X-Consul-KnownLeader", "true")::get);
+
+  final Guarantee breaks;
+
+  /** The faults of a run with this bug. Those that cannot expose it would only cost time. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  final List<Kind> faults;
+
+  Bug(Guarantee breaks, Kind... faults) {
+    this.breaks = breaks;
+    this.faults = List.of(faults);
+  }
+
+  void putInto(VirtualDriver driver) {
+    switch (this) {
+      case NONE -> {}
+      case ERROR_IS_EMPTY ->
+          driver.answer =
+              response ->
+                  response.status() == 403 ? new ConsulResponse(200, "[]", HEALTHY) : response;
+      case IGNORES_LAST_CONTACT ->
+          driver.answer =
+              response ->
+                  new ConsulResponse(
+                      response.status(), response.body(), inContact(response.headers()));
+      case NEVER_REAPS ->
+          driver.refusal =
+              request ->
+                  Optional.of(VirtualDriver.error(200, "{}"))
+                      .filter(ok -> request.body().contains("cas\""));
+      case LEAKS_AT_ERRORS ->
+          after(driver, 403, () -> driver.schedule(Duration.ofDays(1).toNanos(), () -> {}));
+      case THROWS_AT_LOST_SESSION ->
+          after(
+              driver,
+              404,
+              () -> {
+                throw new IllegalStateException("a deliberate bug");
+              });
+      case GIVES_UP_AFTER_A_REFUSAL ->
+          after(
+              driver,
+              403,
+              () ->
+                  driver.refusal =
+                      request ->
+                          Optional.of(VirtualDriver.error(403, ""))
+                              .filter(refusal -> request.target().contains("/health/")));
+    }
+  }
+
+  private static void after(VirtualDriver driver, int status, Runnable mistake) {
+    driver.answer =
+        response -> {
+          if (response.status() == status) {
+            mistake.run();
+          }
+          return response;
+        };
+  }
+
+  private static ConsulResponse.Headers inContact(ConsulResponse.Headers real) {
+    return new ConsulResponse.Headers(
+        real.index(),
+        Optional.of(true),
+        OptionalLong.of(0),
+        real.filteredByAcls(),
+        real.defaultDeny(),
+        real.retryAfterSeconds());
+  }
+}

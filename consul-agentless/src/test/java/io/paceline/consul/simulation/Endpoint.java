@@ -1,0 +1,48 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.VirtualTime;
+import java.util.List;
+import java.util.Optional;
+
+/** The truth about one instance on one port. If the instance moves to another port, this ends. */
+final class Endpoint {
+  final String service;
+  final String id;
+  final int port;
+
+  /** The member at which it is registered; absent if one of Consul's own agents has it. */
+  final Optional<Host> owner;
+
+  /** Ongoing while the endpoint takes no calls, for whatever reason. */
+  final Outage dead;
+
+  Endpoint(VirtualTime time, String service, String id, int port, Optional<Host> owner) {
+    this.service = service;
+    this.id = id;
+    this.port = port;
+    this.owner = owner;
+    this.dead = new Outage(time);
+    dead.touch();
+  }
+
+  static String key(String id, int port) {
+    return id + ":" + port;
+  }
+
+  ServiceInstance toInstance() {
+    HealthStatus status = dead.isOngoing() ? HealthStatus.CRITICAL : HealthStatus.PASSING;
+    return ServiceInstance.builder(service)
+        .id(id)
+        .port(port)
+        .checks(List.of(CheckReport.builder("service:" + id, status).build()))
+        .build();
+  }
+
+  @Override
+  public String toString() {
+    return key(id, port);
+  }
+}

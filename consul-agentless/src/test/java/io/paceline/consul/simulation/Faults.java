@@ -1,0 +1,185 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
+import io.paceline.consul.model.VirtualDriver.Link;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Injects random faults. Each lasts for a random time, so several of them overlap. */
+final class Faults {
+  enum Kind {
+    SERVER_KILLED,
+    LEADER_KILLED,
+    SERVER_FROZEN,
+    SERVER_ISOLATED,
+    SERVER_LAGS,
+    ALL_SERVERS_KILLED,
+    BACKUP_RESTORED,
+    DATA_LOST,
+    MEMBER_RESTARTS,
+    MEMBER_KILLED,
+    MEMBER_LEAVES,
+    HOST_LOSES_POWER,
+    HOST_LOST_FOR_GOOD,
+    MEMBER_PAUSED,
+    CONSUL_REFUSES,
+    CONSUL_SILENT,
+    TOKEN_DELETED,
+    GOSSIP_CUT,
+    HOST_CUT_OFF
+  }
+
+  /** The longest fault outlasts a session. */
+  static final Duration LONGEST = Duration.ofSeconds(80);
+
+  private final World world;
+  private final Workload workload;
+
+  /** The fault of each part that is broken now. A part has one fault at a time. */
+  private final Map<String, Kind> active = new LinkedHashMap<>();
+
+  private final Set<String> pairs = new TreeSet<>();
+  private ConsulModel.Backup backup;
+  private boolean hostLost;
+
+  Faults(World world, Workload workload) {
+    this.world = world;
+    this.workload = workload;
+    this.backup = world.consul.backup();
+  }
+
+  /** Returns the pairs of faults that have overlapped. */
+  Set<String> pairs() {
+    return pairs;
+  }
+
+  boolean isAnyActive() {
+    return !active.isEmpty();
+  }
+
+  /** Starts one fault, unless its part is broken already. */
+  void inject() {
+    Kind kind = world.pick(world.bug.faults);
+    Duration time = world.between(1, world.random.nextBoolean() ? 20 : (int) LONGEST.toSeconds());
+    ModelServer server = world.pick(world.consul.servers());
+    Host host = world.pick(world.hosts);
+    switch (kind) {
+      case SERVER_KILLED -> kill(kind, server, time);
+      case LEADER_KILLED -> kill(kind, world.consul.leader().orElse(server), time);
+      case SERVER_FROZEN -> atServer(kind, server, time, server::setFrozen);
+      case SERVER_ISOLATED -> atServer(kind, server, time, server::setIsolated);
+      case SERVER_LAGS ->
+          atServer(
+              kind, server, time, on -> server.setLag(on ? world.between(0, 2) : Duration.ZERO));
+      case ALL_SERVERS_KILLED -> world.consul.servers().forEach(each -> kill(kind, each, time));
+      case BACKUP_RESTORED -> restoreBackup();
+      case DATA_LOST -> loseData();
+      case MEMBER_RESTARTS -> stop(kind, host, world.between(0, 3), () -> host.kill(true));
+      case MEMBER_KILLED -> stop(kind, host, time, () -> host.kill(true));
+      case MEMBER_LEAVES -> stop(kind, host, time.plus(Host.LEAVE_TIME), host::leave);
+      case HOST_LOSES_POWER -> stop(kind, host, time, () -> host.kill(false));
+      case HOST_LOST_FOR_GOOD -> loseHost(host);
+      case MEMBER_PAUSED -> atProcess(kind, host, time, host::setPaused);
+      case CONSUL_REFUSES -> cutConsul(kind, host, time, Link.REFUSED);
+      case CONSUL_SILENT -> cutConsul(kind, host, time, Link.SILENT);
+      case TOKEN_DELETED -> during(kind, host.name + " to Consul", time, host::setTokenDeleted);
+      case GOSSIP_CUT -> cutGossip(kind, host, time);
+      case HOST_CUT_OFF -> {
+        cutConsul(kind, host, time, Link.SILENT);
+        cutGossip(kind, host, time);
+      }
+    }
+    if (world.random.nextInt(3) == 0) {
+      backup = world.consul.backup();
+    }
+  }
+
+  /** Switches a fault on now, and off after the time. */
+  private void during(Kind kind, String part, Duration time, Consumer<Boolean> fault) {
+    if (active.containsKey(part)) {
+      return;
+    }
+    begin(kind, part);
+    active.put(part, kind);
+    fault.accept(true);
+    world.time.after(
+        time,
+        () -> {
+          world.note("end of " + kind + ": " + part);
+          active.remove(part);
+          fault.accept(false);
+        });
+  }
+
+  private void begin(Kind kind, String part) {
+    world.note(kind + ": " + part);
+    for (Kind other : active.values()) {
+      pairs.add(kind.compareTo(other) < 0 ? kind + "+" + other : other + "+" + kind);
+    }
+  }
+
+  // The servers.
+
+  private void atServer(Kind kind, ModelServer server, Duration time, Consumer<Boolean> fault) {
+    during(kind, server.address(), time, fault.andThen(on -> world.serverFault.touch()));
+  }
+
+  private void kill(Kind kind, ModelServer server, Duration time) {
+    atServer(kind, server, time, either(server::kill, server::start));
+  }
+
+  private void restoreBackup() {
+    if (world.consul.leader().isPresent()) {
+      begin(Kind.BACKUP_RESTORED, "Consul");
+      world.consul.restore(backup);
+      world.dataLoss.touch();
+    }
+  }
+
+  private void loseData() {
+    if (world.consul.servers().stream().map(ModelServer::address).noneMatch(active::containsKey)) {
+      begin(Kind.DATA_LOST, "Consul");
+      world.consul.loseEverything();
+      world.dataLoss.touch();
+    }
+  }
+
+  // The hosts.
+
+  private void atProcess(Kind kind, Host host, Duration time, Consumer<Boolean> fault) {
+    if (host.isRunning()) {
+      during(kind, host.name, time, fault);
+    }
+  }
+
+  private void stop(Kind kind, Host host, Duration time, Runnable how) {
+    atProcess(kind, host, time, either(how, () -> workload.restart(host)));
+  }
+
+  private void loseHost(Host host) {
+    if (!hostLost && host.isRunning()) {
+      hostLost = true;
+      begin(Kind.HOST_LOST_FOR_GOOD, host.name);
+      host.kill(false);
+    }
+  }
+
+  private void cutConsul(Kind kind, Host host, Duration time, Link link) {
+    during(kind, host.name + " to Consul", time, on -> host.setLink(on ? link : Link.UP));
+  }
+
+  private void cutGossip(Kind kind, Host host, Duration time) {
+    if (world.gossip.isPresent()) {
+      during(kind, host.name + " to its peers", time, host::setCutFromPeers);
+    }
+  }
+
+  private static Consumer<Boolean> either(Runnable begin, Runnable end) {
+    return on -> (on ? begin : end).run();
+  }
+}

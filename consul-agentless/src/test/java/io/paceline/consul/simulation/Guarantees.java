@@ -1,0 +1,237 @@
+package io.paceline.consul.simulation;
+
+import static io.paceline.consul.LenientJson.array;
+import static io.paceline.consul.LenientJson.number;
+import static io.paceline.consul.LenientJson.object;
+import static io.paceline.consul.LenientJson.text;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceView;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Compares the members' answers with the truth, by the rules of docs/explanation/guarantees.md.
+ *
+ * <p>A bound starts again only for the outages that the guarantee names. Members that gossip learn
+ * of each other directly, so an outage of Consul excuses nothing for their instances. For all other
+ * instances, Consul is the only path from the owner to the member that answers.
+ */
+final class Guarantees {
+  enum Guarantee {
+    NO_FALSE_DENIAL,
+    NO_DEAD_INSTANCE,
+    VIEWS_BECOME_EQUAL,
+    NOTHING_GROWS,
+    MEMBERS_SURVIVE,
+    ALWAYS_AN_ANSWER
+  }
+
+  /** A run has broken a guarantee. */
+  static final class Violation extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    final Guarantee guarantee;
+
+    Violation(Guarantee guarantee, String detail) {
+      super(guarantee + ": " + detail);
+      this.guarantee = guarantee;
+    }
+  }
+
+  private static final Duration DENIAL_BOUND = Duration.ofSeconds(30);
+  private static final Duration DEAD_BOUND = Duration.ofSeconds(20);
+  private static final Duration ANSWER_BOUND = Duration.ofSeconds(30);
+
+  /** A list that became empty during an outage may be lost data, and is doubted for 20 s more. */
+  private static final Duration EMPTY_ANSWER_BOUND = ANSWER_BOUND.plusSeconds(20);
+
+  /** Without gossip, only the end of its session reveals that a member has stopped writing. */
+  private static final Duration SESSION_BOUND = Duration.ofSeconds(60);
+
+  /** An owner finds what Consul has lost when it next compares its node, at most 36 s later. */
+  private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
+
+  /** Gossip marks a service as stale after this time if Consul has an old port of an instance. */
+  private static final Duration OVERDUE_BOUND = Duration.ofSeconds(7);
+
+  /** A change may still be on its way for this long, without any fault. */
+  private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
+
+  private final World world;
+  private final Set<Guarantee> examined = EnumSet.noneOf(Guarantee.class);
+
+  Guarantees(World world) {
+    this.world = world;
+  }
+
+  /** Checks what must hold at every moment. */
+  void checkAnswers() {
+    for (Host viewer : world.hosts) {
+      if (viewer.isRunning()) {
+        World.SERVICES.forEach(service -> check(viewer, viewer.view(service)));
+      }
+    }
+  }
+
+  private void check(Host viewer, ServiceView view) {
+    List<Endpoint> truth = endpointsOf(view.service());
+    List<String> offered = offered(view);
+    boolean current = view.freshness().isCurrent();
+    for (Endpoint endpoint : truth) {
+      if (mustBeKnown(viewer, endpoint)) {
+        require(Guarantee.NO_FALSE_DENIAL, !(current && offered.isEmpty()), viewer, view, endpoint);
+      }
+      if (mustBeGone(viewer, endpoint)) {
+        boolean shown = current && offered.contains(endpoint.toString());
+        require(Guarantee.NO_DEAD_INSTANCE, !shown, viewer, view, endpoint);
+      }
+    }
+    if (mustBeAnswered(viewer, truth)) {
+      require(
+          Guarantee.ALWAYS_AN_ANSWER,
+          current && offered.equals(alive(truth)),
+          viewer,
+          view,
+          alive(truth));
+    }
+  }
+
+  private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
+    Stream<Outage> ofOwner =
+        endpoint.owner.stream().flatMap(owner -> Stream.of(owner.paused, owner.cutFromPeers));
+    Stream<Outage> ofPath =
+        isGossiped(endpoint)
+            ? Stream.empty()
+            : Stream.concat(
+                Stream.of(world.consulDown),
+                endpoint.owner.stream().map(owner -> owner.cutFromConsul));
+    return (isGossiped(endpoint) || world.dataLoss.isOverFor(REPAIR_BOUND))
+        && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
+            .flatMap(outages -> outages)
+            .allMatch(outage -> outage.isOverFor(DENIAL_BOUND));
+  }
+
+  private boolean mustBeGone(Host viewer, Endpoint endpoint) {
+    if (!endpoint.dead.isOngoing()) {
+      return false;
+    }
+    // Gossip does not tell a new member about those that had died before it joined.
+    if (isGossiped(endpoint) && viewer.down.precedes(endpoint.dead, IN_FLIGHT)) {
+      return endpoint.dead.isUnchangedFor(DEAD_BOUND)
+          && world.dataLoss.isOverFor(OVERDUE_BOUND)
+          && viewer.paused.isOverFor(DEAD_BOUND)
+          && endpoint.owner.orElseThrow().paused.isUnchangedFor(DEAD_BOUND);
+    }
+    Duration bound =
+        endpoint.owner.filter(owner -> !owner.isSoundFor(SESSION_BOUND)).isPresent()
+            ? SESSION_BOUND
+            : DEAD_BOUND;
+    return endpoint.dead.isUnchangedFor(bound)
+        && viewer.paused.isOverFor(DEAD_BOUND)
+        && world.consulDown.isUnchangedFor(bound)
+        && world.dataLoss.isOverFor(Collections.max(List.of(bound, REPAIR_BOUND)));
+  }
+
+  /** An owner that is down for good is no outage: the member must then omit its instances. */
+  private boolean mustBeAnswered(Host viewer, List<Endpoint> truth) {
+    Duration ofStop = world.gossip.isPresent() ? ANSWER_BOUND : SESSION_BOUND;
+    Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
+    return viewer.isSoundFor(ofPath)
+        && world.consulDown.isOverFor(ofPath)
+        && world.dataLoss.isOverFor(REPAIR_BOUND)
+        && world.serverFault.isUnchangedFor(ANSWER_BOUND)
+        && truth.stream().allMatch(endpoint -> endpoint.dead.isUnchangedFor(IN_FLIGHT))
+        && truth.stream()
+            .flatMap(endpoint -> endpoint.owner.stream())
+            .allMatch(
+                owner ->
+                    owner.isSoundFor(ANSWER_BOUND)
+                        || (owner.down.isOngoing()
+                            && owner.down.isUnchangedFor(ofStop)
+                            && world.consulDown.isOverFor(ofStop)
+                            && world.dataLoss.isOverFor(ofStop)));
+  }
+
+  private boolean isGossiped(Endpoint endpoint) {
+    return world.gossip.isPresent() && endpoint.owner.isPresent();
+  }
+
+  /** Checks that all members, and Consul's own catalog, show exactly the healthy instances. */
+  void checkEqualViews() {
+    for (String service : World.SERVICES) {
+      List<String> alive = alive(endpointsOf(service));
+      for (Host viewer : world.hosts.stream().filter(Host::isRunning).toList()) {
+        ServiceView view = viewer.view(service);
+        boolean equal = view.freshness().isCurrent() && offered(view).equals(alive);
+        require(Guarantee.VIEWS_BECOME_EQUAL, equal, viewer, view, alive);
+      }
+      List<String> inConsul =
+          array(world.consul.get("health/service/" + service + "?passing")).asList().stream()
+              .map(entry -> object(object(entry), "Service"))
+              .map(row -> Endpoint.key(text(row, "ID"), (int) number(row, "Port", 0)))
+              .sorted()
+              .toList();
+      if (!inConsul.equals(alive)) {
+        throw new Violation(
+            Guarantee.VIEWS_BECOME_EQUAL, "Consul has " + inConsul + ", not " + alive);
+      }
+    }
+  }
+
+  /** Checks that no member holds more than the idle members did before the faults. */
+  void checkResources(Host.Resources before) {
+    List<Host> running = world.hosts.stream().filter(Host::isRunning).toList();
+    for (Host host : running) {
+      if (host.resources().exceeds(before)) {
+        throw new Violation(
+            Guarantee.NOTHING_GROWS, host.name + " has " + host.resources() + ", before " + before);
+      }
+    }
+    if (world.consul.sessions() > running.size()) {
+      throw new Violation(
+          Guarantee.NOTHING_GROWS,
+          world.consul.sessions() + " sessions for " + running.size() + " members");
+    }
+  }
+
+  /** Returns the guarantees about answers that applied at least once. */
+  Set<Guarantee> examined() {
+    return examined;
+  }
+
+  private void require(
+      Guarantee guarantee, boolean holds, Host viewer, ServiceView view, Object truth) {
+    examined.add(guarantee);
+    if (!holds) {
+      throw new Violation(
+          guarantee,
+          "%s answers %s for %s (%s); compare %s"
+              .formatted(viewer.name, offered(view), view.service(), view.freshness(), truth));
+    }
+  }
+
+  private List<Endpoint> endpointsOf(String service) {
+    return world.endpoints.stream().filter(endpoint -> endpoint.service.equals(service)).toList();
+  }
+
+  private static List<String> alive(List<Endpoint> endpoints) {
+    return endpoints.stream()
+        .filter(endpoint -> !endpoint.dead.isOngoing())
+        .map(Endpoint::toString)
+        .sorted()
+        .toList();
+  }
+
+  private static List<String> offered(ServiceView view) {
+    return view.entries().stream()
+        .filter(entry -> entry.instance().health() != HealthStatus.CRITICAL)
+        .map(entry -> Endpoint.key(entry.instance().id(), entry.port()))
+        .sorted()
+        .toList();
+  }
+}

@@ -1,0 +1,185 @@
+package io.paceline.consul.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceView;
+import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.VirtualNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A machine that runs one member, with the faults that it can have and the record of them. */
+final class Host {
+  /** How long an orderly stop may take. */
+  static final Duration LEAVE_TIME = Duration.ofSeconds(5);
+
+  /** The rules that docs/reference/consul.md lists for a host's token. */
+  private static final String RULES =
+      """
+      node_prefix "" { policy = "read" }   service_prefix "" { policy = "write" }
+      node_prefix "paceline-" { policy = "write" }   session_prefix "paceline-" { policy = "read" }
+      session "paceline-%s" { policy = "write" }
+      """;
+
+  /** What a member holds. A request that is just in progress has a connection and a timer too. */
+  record Resources(int requests, int timers, int names) {
+    private static final int IN_PROGRESS = 3;
+
+    boolean exceeds(Resources before) {
+      return requests > before.requests + IN_PROGRESS
+          || timers > before.timers + IN_PROGRESS
+          || names > before.names;
+    }
+  }
+
+  final String name;
+  final Outage down;
+  final Outage paused;
+  final Outage cutFromPeers;
+  final Outage cutFromConsul;
+
+  private final World world;
+  private final Optional<VirtualNode> node;
+  private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+  private final List<String> namesUsedOnce = new ArrayList<>();
+  private @Nullable MemberProcess process;
+  private Link link = Link.UP;
+
+  Host(World world, String name) {
+    this.world = world;
+    this.name = name;
+    this.node = world.gossip.map(simulation -> simulation.addNode(name));
+    this.down = new Outage(world.time);
+    this.paused = new Outage(world.time);
+    this.cutFromPeers = new Outage(world.time);
+    this.cutFromConsul = new Outage(world.time);
+    down.set(true);
+    world.consul.setToken(name, RULES.formatted(name));
+  }
+
+  boolean isRunning() {
+    return !down.isOngoing() && !paused.isOngoing();
+  }
+
+  /** Returns whether the member has run without any fault for the given time. */
+  boolean isSoundFor(Duration duration) {
+    return Stream.of(down, paused, cutFromPeers, cutFromConsul)
+        .allMatch(outage -> outage.isOverFor(duration));
+  }
+
+  private MemberProcess process() {
+    return requireNonNull(process);
+  }
+
+  // The application.
+
+  ServiceView view(String service) {
+    return process().snapshot().service(service);
+  }
+
+  void lookUpOnce(String service) {
+    namesUsedOnce.add(service);
+    process().lookUp(service);
+  }
+
+  /** Returns what is registered here, or was when the process ended. */
+  List<Endpoint> endpoints() {
+    return List.copyOf(endpoints.values());
+  }
+
+  /** Registers the endpoint with its present health, in place of one that has the same ID. */
+  void register(Endpoint endpoint) {
+    Endpoint replaced = endpoints.put(endpoint.id, endpoint);
+    if (replaced != null && !replaced.equals(endpoint)) {
+      replaced.dead.set(true);
+    }
+    world.note(name + " registers " + endpoint + (endpoint.dead.isOngoing() ? " as critical" : ""));
+    process().register(endpoint.toInstance());
+  }
+
+  void deregister(Endpoint endpoint) {
+    endpoints.remove(endpoint.id);
+    endpoint.dead.set(true);
+    world.note(name + " deregisters " + endpoint);
+    process().deregister(endpoint.id);
+  }
+
+  /** A name is still in memory if the member can deny it without asking a server. */
+  Resources resources() {
+    long names =
+        namesUsedOnce.stream().filter(service -> view(service).freshness().isCurrent()).count();
+    return new Resources(
+        process().driver.openRequests(), process().driver.openTimers(), (int) names);
+  }
+
+  // The process.
+
+  void start() {
+    endpoints.clear();
+    process = new MemberProcess(world, name, node);
+    process.driver.setLink(link);
+    down.set(false);
+  }
+
+  void kill(boolean hostSurvives) {
+    stopServing();
+    process().kill(hostSurvives);
+  }
+
+  void leave() {
+    MemberProcess leaving = process();
+    stopServing();
+    leaving.leave();
+    world.time.after(LEAVE_TIME, () -> leaving.kill(true));
+  }
+
+  private void stopServing() {
+    down.set(true);
+    endpoints.values().forEach(endpoint -> endpoint.dead.set(true));
+  }
+
+  void setPaused(boolean value) {
+    paused.set(value);
+    process().setPaused(value);
+  }
+
+  // The network.
+
+  void setLink(Link value) {
+    link = value;
+    cutFromConsul.set(value != Link.UP);
+    process().driver.setLink(value);
+  }
+
+  void setTokenDeleted(boolean deleted) {
+    cutFromConsul.set(deleted);
+    if (deleted) {
+      world.consul.deleteToken(name);
+    } else {
+      world.consul.setToken(name, RULES.formatted(name));
+    }
+  }
+
+  /** The simulator can only heal all cuts at once, so those of the other hosts are made again. */
+  void setCutFromPeers(boolean cut) {
+    cutFromPeers.set(cut);
+    Simulation gossip = world.gossip.orElseThrow();
+    gossip.heal();
+    for (Host host : world.hosts) {
+      if (host.cutFromPeers.isOngoing()) {
+        VirtualNode alone = gossip.node(host.name);
+        gossip.split(
+            List.of(
+                List.of(alone),
+                gossip.nodes().stream().filter(other -> !other.equals(alone)).toList()));
+      }
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.VirtualServers;
+import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.gossip.VirtualCluster;
+import io.paceline.consul.merge.MergedSource;
+import io.paceline.consul.merge.SharedServices;
+import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.consul.reap.DeadPeerReaper;
+import io.paceline.consul.register.RegistrationEngine;
+import io.paceline.consul.sync.RegistrySync;
+import io.paceline.gossip.engine.Command;
+import io.paceline.simulator.VirtualNode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One run of a member, with the production engines. With gossip they are connected as {@code
+ * ConsulIntegration} connects them, and without it as in the documentation of the library.
+ */
+final class MemberProcess {
+  /** How long a name stays in memory after its last lookup. */
+  static final Duration IDLE = Duration.ofSeconds(30);
+
+  final VirtualDriver driver;
+
+  private final Optional<VirtualNode> node;
+  private final ConsulServers servers;
+  private final AgentlessRegistration registration;
+  private final CatalogSource source;
+  private Optional<RegistrySync> sync = Optional.empty();
+
+  MemberProcess(World world, String name, Optional<VirtualNode> node) {
+    this.node = node;
+    driver =
+        new VirtualDriver(
+            world.consul,
+            VirtualDriver.configFor(world.consul).token(ConsulToken.of(name)).build(),
+            world.random.nextLong());
+    driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
+    world.bug.putInto(driver);
+    servers = VirtualServers.of(driver);
+    ServiceCatalog consul =
+        servers.startCatalog(
+            ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(10)).idle(IDLE).build());
+
+    if (node.isEmpty()) {
+      registration =
+          AgentlessRegistration.start(
+              servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
+      source = CatalogFront.of(consul).source();
+    } else {
+      node.get()
+          .start(
+              world.hosts.stream()
+                  .map(host -> host.name)
+                  .filter(other -> !other.equals(name))
+                  .toList());
+      node.get().command(new Command.SetTags(Map.of(ClusterMember.ACCESS_TAG, "dc1")));
+      VirtualCluster cluster = new VirtualCluster(node.get());
+      world.gossip.orElseThrow().watch(cluster);
+      source = MergedSource.start(cluster, consul, SharedServices.NONE, "", ServiceNameStore.NONE);
+      registration =
+          AgentlessRegistration.start(
+              servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
+      sync =
+          Optional.of(
+              RegistrySync.start(driver.servers(), cluster, registration, Optional.of(consul)));
+      registration.unwrap(DeadPeerReaper.class).follow(cluster, "dc1");
+    }
+    World.SERVICES.forEach(source::retain);
+  }
+
+  CatalogSnapshot snapshot() {
+    return source.snapshot();
+  }
+
+  void lookUp(String service) {
+    source.request(service);
+  }
+
+  void register(ServiceInstance instance) {
+    node.ifPresentOrElse(
+        own -> own.command(new Command.Register(instance.toBuilder().node(own.name()).build())),
+        () -> registration.register(instance));
+  }
+
+  void deregister(String id) {
+    node.ifPresentOrElse(
+        own -> own.command(new Command.Deregister(id)), () -> registration.deregister(id));
+  }
+
+  void setPaused(boolean paused) {
+    node.ifPresent(paused ? VirtualNode::pause : VirtualNode::resume);
+    driver.setPaused(paused);
+  }
+
+  /** Begins an orderly stop. The caller kills what is left of the process when its time is up. */
+  void leave() {
+    sync.ifPresent(RegistrySync::close);
+    registration.unwrap(DeadPeerReaper.class).close();
+    registration.unwrap(RegistrationEngine.class).leave().onResult(left -> {}, failure -> {});
+    node.ifPresent(own -> own.command(new Command.Leave()));
+  }
+
+  /**
+   * Ends the process at once.
+   *
+   * @param hostSurvives whether its kernel still closes its connections and refuses new ones
+   */
+  void kill(boolean hostSurvives) {
+    driver.close();
+    servers.close();
+    node.filter(VirtualNode::isUp).ifPresent(own -> own.crash(hostSurvives));
+  }
+}

@@ -1,0 +1,46 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.testing.VirtualTime;
+import java.time.Duration;
+
+/** Records when one part of the world was broken. The checker takes its excuses only from these. */
+final class Outage {
+  private final VirtualTime time;
+  private boolean ongoing;
+  private long changedAt = Long.MIN_VALUE / 2;
+
+  Outage(VirtualTime time) {
+    this.time = time;
+  }
+
+  void set(boolean broken) {
+    if (broken != ongoing) {
+      ongoing = broken;
+      touch();
+    }
+  }
+
+  /** Records a fault that takes no time, such as the loss of data. */
+  void touch() {
+    changedAt = time.now();
+  }
+
+  boolean isOngoing() {
+    return ongoing;
+  }
+
+  /** Returns whether it has neither begun nor ended within the given time. */
+  boolean isUnchangedFor(Duration duration) {
+    return time.now() - changedAt >= duration.toNanos();
+  }
+
+  /** Returns whether it last began or ended at least the given time before the other one did. */
+  boolean precedes(Outage other, Duration margin) {
+    return other.changedAt - changedAt >= margin.toNanos();
+  }
+
+  /** Returns whether the part has worked for the given time. */
+  boolean isOverFor(Duration duration) {
+    return !ongoing && isUnchangedFor(duration);
+  }
+}

@@ -1,0 +1,121 @@
+package io.paceline.consul.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.consul.simulation.Guarantees.Guarantee;
+import io.paceline.consul.simulation.Guarantees.Violation;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of one seed: a calm start, two minutes of faults and changes, the end of the last fault,
+ * and the time that the guarantees allow for the recovery. The answers are checked throughout.
+ */
+final class SimulatedRun {
+  private static final Duration CALM = Duration.ofSeconds(35);
+  private static final Duration FAULTY = Duration.ofMinutes(2);
+  private static final Duration RECOVERY = Duration.ofSeconds(60);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  final World world;
+  final Faults faults;
+  final Guarantees guarantees;
+  private final Workload workload;
+  private @Nullable String loggedError;
+
+  SimulatedRun(long seed, Bug bug) {
+    world = new World(seed, bug);
+    workload = new Workload(world);
+    faults = new Faults(world, workload);
+    guarantees = new Guarantees(world);
+  }
+
+  /** Runs to the end or to the first violation. The members' log goes into the world's history. */
+  Optional<Violation> run() {
+    PrintStream standardError = System.err;
+    System.setErr(new Log(standardError));
+    try {
+      runPhases();
+      return Optional.empty();
+    } catch (Violation violation) {
+      world.note(violation.toString());
+      return Optional.of(violation);
+    } catch (RuntimeException e) {
+      e.printStackTrace(System.err); // into the history
+      return Optional.of(new Violation(Guarantee.MEMBERS_SURVIVE, e.toString()));
+    } finally {
+      world.hosts.forEach(host -> host.kill(true));
+      System.setErr(standardError);
+    }
+  }
+
+  private void runPhases() {
+    world.hosts.forEach(Host::start);
+    workload.deploy();
+    world.every(CHECK_INTERVAL, this::check);
+    world.time.runFor(CALM);
+    Host.Resources idle = world.hosts.get(0).resources();
+
+    long end = world.time.now() + FAULTY.toNanos();
+    repeatUntil(end, 1, 8, workload::change);
+    repeatUntil(end, 1, 5 + world.random.nextInt(40), faults::inject);
+    world.time.runFor(FAULTY);
+    world.time.runUntil(
+        () -> !faults.isAnyActive() && world.consul.leader().isPresent(),
+        Faults.LONGEST.multipliedBy(2));
+
+    world.note("all faults have ended");
+    world.time.runFor(RECOVERY);
+    guarantees.checkEqualViews();
+    world.time.runFor(MemberProcess.IDLE);
+    guarantees.checkEqualViews();
+    guarantees.checkResources(idle);
+  }
+
+  private void repeatUntil(long end, int minSeconds, int maxSeconds, Runnable action) {
+    if (world.time.now() < end) {
+      action.run();
+      world.time.after(
+          world.between(minSeconds, maxSeconds),
+          () -> repeatUntil(end, minSeconds, maxSeconds, action));
+    }
+  }
+
+  private void check() {
+    if (loggedError != null) { // the engines log an exception of their own code, and go on
+      throw new Violation(Guarantee.MEMBERS_SURVIVE, loggedError);
+    }
+    guarantees.checkAnswers();
+  }
+
+  /** Takes the lines that the simulation's thread logs, and passes those of other threads on. */
+  private final class Log extends PrintStream {
+    private final Thread thread = Thread.currentThread();
+    private final PrintStream others;
+
+    Log(PrintStream others) {
+      super(OutputStream.nullOutputStream(), false, UTF_8);
+      this.others = others;
+    }
+
+    @Override
+    public void println(@Nullable Object line) {
+      println(String.valueOf(line));
+    }
+
+    @Override
+    public void println(@Nullable String line) {
+      if (!Thread.currentThread().equals(thread)) {
+        others.println(line);
+      } else if (line != null) {
+        world.note("    " + line);
+        if (loggedError == null && line.contains(" ERROR ")) {
+          loggedError = line;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.paceline.consul.simulation;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the applications do: they register instances, move them to other ports, fail, recover and
+ * deregister. A few instances belong to one of Consul's own agents.
+ */
+final class Workload {
+  private static final String AGENT_NODE = "consul-client";
+
+  /** How often Consul's agent repairs its node. A real one is faster after an outage. */
+  private static final Duration AGENT_SYNC = Duration.ofSeconds(3);
+
+  private final World world;
+  private final Map<String, Endpoint> ofAgent = new LinkedHashMap<>();
+  private int nextPort = 1000;
+
+  Workload(World world) {
+    this.world = world;
+    world.every(AGENT_SYNC, this::syncAgent);
+  }
+
+  /** Gives each service an instance, so that all of them are Consul's. */
+  void deploy() {
+    World.SERVICES.forEach(service -> add(service, world.pick(world.hosts)));
+    addToAgent(world.pick(World.SERVICES));
+  }
+
+  /** Makes one random change at a host that runs. */
+  void change() {
+    Host host = world.pick(world.hosts);
+    if (!host.isRunning()) {
+      return;
+    }
+    List<Endpoint> own = host.endpoints();
+    int choice = world.random.nextInt(own.isEmpty() ? 3 : 7);
+    switch (choice) {
+      case 0 -> host.lookUpOnce("unknown-" + nextPort++);
+      case 1 -> changeAtAgent(world.pick(World.SERVICES));
+      case 2 -> add(world.pick(World.SERVICES), host);
+      case 3 -> add(world.pick(own).service, host);
+      case 4 -> host.deregister(world.pick(own));
+      default -> {
+        Endpoint endpoint = world.pick(own);
+        endpoint.dead.set(!endpoint.dead.isOngoing());
+        host.register(endpoint);
+      }
+    }
+  }
+
+  /** Starts a host's process again. An application may get another port, or not return at all. */
+  void restart(Host host) {
+    List<Endpoint> before = host.endpoints();
+    host.start();
+    for (Endpoint endpoint : before) {
+      switch (world.random.nextInt(5)) {
+        case 0 -> world.note(endpoint + " does not return");
+        case 1 -> add(endpoint.service, host);
+        default -> {
+          endpoint.dead.set(false);
+          host.register(endpoint);
+        }
+      }
+    }
+  }
+
+  /** A host has one ID for each service, so this replaces an instance that it has already. */
+  private void add(String service, Host host) {
+    host.register(create(service, service + "-" + host.name, Optional.of(host)));
+  }
+
+  private Endpoint create(String service, String id, Optional<Host> owner) {
+    Endpoint endpoint = new Endpoint(world.time, service, id, nextPort++, owner);
+    world.endpoints.add(endpoint);
+    return endpoint;
+  }
+
+  // Consul's own agent.
+
+  private void addToAgent(String service) {
+    Endpoint endpoint = create(service, service + "-agent" + nextPort, Optional.empty());
+    ofAgent.put(service, endpoint);
+    world.note("Consul's agent registers " + endpoint);
+  }
+
+  private void changeAtAgent(String service) {
+    Endpoint removed = ofAgent.remove(service);
+    if (removed == null) {
+      addToAgent(service);
+    } else {
+      removed.dead.set(true);
+      world.note("Consul's agent deregisters " + removed);
+    }
+    syncAgent();
+  }
+
+  private void syncAgent() {
+    if (world.consul.leader().isEmpty()) {
+      return;
+    }
+    List<String> stored = world.consul.services(AGENT_NODE);
+    for (String id : stored) {
+      if (ofAgent.values().stream().noneMatch(endpoint -> endpoint.id.equals(id))) {
+        world.consul.put("catalog/deregister", "{Node:%s,ServiceID:%s}".formatted(AGENT_NODE, id));
+      }
+    }
+    for (Endpoint endpoint : ofAgent.values()) {
+      if (!stored.contains(endpoint.id)) {
+        world.consul.put(
+            "catalog/register",
+            "{Node:%s,Address:'10.0.2.1',Service:{ID:%s,Service:%s,Port:%s}}"
+                .formatted(AGENT_NODE, endpoint.id, endpoint.service, endpoint.port));
+      }
+    }
+  }
+}

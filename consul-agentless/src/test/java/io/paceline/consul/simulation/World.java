@@ -1,0 +1,102 @@
+package io.paceline.consul.simulation;
+
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.SimulationOptions;
+import io.paceline.testing.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * One datacenter: three servers of the model, five hosts that run a member each, and the truth
+ * about their instances. The seed decides whether the members gossip, and the version of Consul.
+ */
+final class World {
+  static final List<String> SERVICES = List.of("api", "cart", "db", "mail", "web");
+
+  private static final int HOSTS = 5;
+
+  /** The gossip simulator has a clock of its own, which follows the model's in these steps. */
+  private static final Duration STEP = Duration.ofMillis(50);
+
+  final RandomGenerator random;
+  final VirtualTime time = ConsulModel.newClock();
+  final ConsulModel consul;
+  final Optional<Simulation> gossip;
+  final Bug bug;
+  final List<Host> hosts = new ArrayList<>();
+
+  /** Every endpoint that has existed. */
+  final List<Endpoint> endpoints = new ArrayList<>();
+
+  /** Ongoing while the servers have no leader. */
+  final Outage consulDown = new Outage(time);
+
+  /** Touched when the servers lose their data, or go back to a backup. */
+  final Outage dataLoss = new Outage(time);
+
+  /** Touched whenever a single server fails or returns. */
+  final Outage serverFault = new Outage(time);
+
+  private final List<String> history = new ArrayList<>();
+
+  World(long seed, Bug bug) {
+    this.random = new SplittableRandom(seed);
+    this.bug = bug;
+    this.consul = new ConsulModel(time, 3, random.nextLong());
+
+    this.gossip =
+        random.nextInt(3) == 0 || bug != Bug.NONE // gossip would make up for some of the bugs
+            ? Optional.empty()
+            : Optional.of(new Simulation(random.nextLong(), SimulationOptions.lan()));
+    consul.writeLog = write -> note("    Consul: " + write);
+    boolean newer = random.nextInt(3) == 0;
+    if (newer) {
+      consul.enableSessionChecks();
+    }
+    note(
+        "Consul "
+            + (newer ? "1.21" : "1.14")
+            + (gossip.isPresent() ? ", with gossip" : ", without gossip"));
+    for (int i = 1; i <= HOSTS; i++) {
+      hosts.add(new Host(this, "m" + i));
+    }
+    every(STEP, this::step);
+  }
+
+  private void step() {
+    gossip.ifPresent(simulation -> simulation.run(STEP));
+    consulDown.set(consul.leader().isEmpty());
+  }
+
+  void every(Duration interval, Runnable action) {
+    time.after(
+        interval,
+        () -> {
+          action.run();
+          every(interval, action);
+        });
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  Duration between(int minSeconds, int maxSeconds) {
+    return Duration.ofMillis(random.nextLong(minSeconds * 1000L, maxSeconds * 1000L));
+  }
+
+  /** Adds a line to the history, which a failed run prints. */
+  void note(String event) {
+    history.add(String.format(Locale.ROOT, "%7.2f s  %s", time.now() / 1e9, event));
+  }
+
+  String history() {
+    return String.join("\n", history);
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * Runs several members with their real engines over the model of Consul, injects overlapping
+ * faults, and checks the guarantees. Start with {@link
+ * io.paceline.consul.simulation.ConsulSimulationTest}.
+ */
+package io.paceline.consul.simulation;
