@@ -4,10 +4,10 @@ import io.paceline.catalog.selection.CallAttempt;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
@@ -70,19 +70,20 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
         .onErrorResume(
             failure ->
                 blocking(() -> retry(attempt, failure, target))
+                    .flatMap(Mono::justOrEmpty)
                     .flatMap(retry -> attempt(request, next, chosen, retry))
                     .switchIfEmpty(Mono.error(() -> explained(failure, request))))
         .doFinally(signal -> attempt.close());
   }
 
   /** A later filter may fail with a call of its own, for example to fetch a token. */
-  private static @Nullable CallAttempt retry(
+  private static Optional<CallAttempt> retry(
       CallAttempt attempt, Throwable failure, ServiceInstance target) {
     if (failure instanceof WebClientRequestException transport
         && target.getUri().getAuthority().equals(transport.getUri().getAuthority())) {
       attempt.fail(failure);
     }
-    return attempt.retry().orElse(null);
+    return attempt.retry();
   }
 
   /** Gives the reason of an attempt that was given up the type of WebClient's own failures. */

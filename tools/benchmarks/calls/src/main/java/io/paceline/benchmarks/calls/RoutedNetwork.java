@@ -74,7 +74,7 @@ final class RoutedNetwork implements AutoCloseable {
   long packets() throws IOException {
     List<String> ip =
         router.run("cat", "/proc/net/snmp").lines().filter(line -> line.startsWith("Ip:")).toList();
-    int column = List.of(ip.get(0).split(" ")).indexOf("ForwDatagrams");
+    int column = List.of(ip.get(0).split(" ", -1)).indexOf("ForwDatagrams");
     return Long.parseLong(ip.get(1).split(" ", -1)[column]);
   }
 
