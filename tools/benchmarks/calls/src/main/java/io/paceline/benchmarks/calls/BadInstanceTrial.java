@@ -21,20 +21,23 @@ final class BadInstanceTrial {
 
   private BadInstanceTrial() {}
 
-  static Result run(Shop shop) throws Exception {
+  static Result run(OrdersDeployment deployment) throws Exception {
     return new Result(
-        shop.instances().get(0).port(), calls(shop, "/slow", 20), calls(shop, "/rejecting", 200));
+        deployment.instances().get(0).port(),
+        calls(deployment, "/slow", 20),
+        calls(deployment, "/rejecting", 200));
   }
 
   /** The instance turns bad when the window begins, so the calls to learn that from count too. */
-  private static List<Call> calls(Shop shop, String path, int rate) throws Exception {
+  private static List<Call> calls(OrdersDeployment deployment, String path, int rate)
+      throws Exception {
     CallerProcess caller =
-        shop.startCaller(path, new CallerProcess.Load(rate, 50, Duration.ofSeconds(2)));
+        deployment.startCaller(path, new CallerProcess.Load(rate, 50, Duration.ofSeconds(2)));
     long began = System.nanoTime();
-    shop.turnBad(true);
+    deployment.turnBad(true);
     Thread.sleep(WINDOW.toMillis());
     List<Call> calls = caller.finish();
-    shop.turnBad(false);
+    deployment.turnBad(false);
     caller.process().terminate();
     caller.process().awaitExit();
     return calls.stream().filter(call -> call.beganNanos() >= began).toList();

@@ -171,9 +171,10 @@ public final class CallsBenchmark implements Callable<Integer> {
 
   private void faults(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
-      Shop shop = new Shop(system, FaultTrial.INSTANCES, network, group, programs);
+      OrdersDeployment deployment =
+          new OrdersDeployment(system, FaultTrial.INSTANCES, network, group, programs);
       FaultTrial.Result result =
-          new FaultTrial(shop, network, seed).run(system == PACELINE ? rounds : rivalRounds);
+          new FaultTrial(deployment, network, seed).run(system == PACELINE ? rounds : rivalRounds);
       for (FaultTrial.Fault fault : result.faults()) {
         System.err.println(fault.kind().label() + " " + fault.ports());
         System.err.print(CallsReport.details(fault.calls()));
@@ -184,8 +185,9 @@ public final class CallsBenchmark implements Callable<Integer> {
 
   private void bad(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
-      Shop shop = new Shop(system, BadInstanceTrial.INSTANCES, network, group, programs);
-      faultReport.add(system, BadInstanceTrial.run(shop));
+      OrdersDeployment deployment =
+          new OrdersDeployment(system, BadInstanceTrial.INSTANCES, network, group, programs);
+      faultReport.add(system, BadInstanceTrial.run(deployment));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.paceline.benchmarks.calls;
 
 import io.paceline.benchmarks.calls.CallLog.Call;
-import io.paceline.benchmarks.calls.Shop.Instance;
+import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,17 +81,17 @@ final class FaultTrial {
 
   private record Injection(Kind kind, List<Integer> ports, long fromNanos, long effectiveNanos) {}
 
-  private final Shop shop;
+  private final OrdersDeployment deployment;
   private final RoutedNetwork network;
   private final Random random;
   private final CallerProcess caller;
 
   /** The same seed gives each system the same faults. */
-  FaultTrial(Shop shop, RoutedNetwork network, long seed) throws Exception {
-    this.shop = shop;
+  FaultTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
+    this.deployment = deployment;
     this.network = network;
     this.random = new Random(seed);
-    this.caller = shop.startCaller("/", LOAD);
+    this.caller = deployment.startCaller("/", LOAD);
   }
 
   /** Each round has one fault of each kind, in a random order. */
@@ -119,7 +119,7 @@ final class FaultTrial {
   }
 
   private Result withIdleTraffic(List<Fault> faults, List<Call> calls) throws Exception {
-    ExecutionLog executions = shop.executions();
+    ExecutionLog executions = deployment.executions();
     long checks = executions.healthChecks();
     long packets = network.packets();
     Thread.sleep(IDLE.toMillis());
@@ -147,7 +147,8 @@ final class FaultTrial {
         case KILL -> instance.process().kill();
         case STOP -> instance.process().terminate();
         case FREEZE -> instance.process().signal("STOP");
-        case PARTITION -> rules.addAll(RoutedNetwork.separate(shop.callerHost(), instance.host()));
+        case PARTITION ->
+            rules.addAll(RoutedNetwork.separate(deployment.callerHost(), instance.host()));
         default -> rules.addAll(RoutedNetwork.silence(instance.host()));
       }
     }
@@ -159,7 +160,7 @@ final class FaultTrial {
     for (var victim : victims.entrySet()) {
       repair(victim.getKey(), victim.getValue());
     }
-    for (Instance instance : shop.instances()) {
+    for (Instance instance : deployment.instances()) {
       caller.awaitResponseFrom(instance.port());
     }
     Thread.sleep(LOAD.timeout().toMillis()); // the calls that this fault has hit are over
@@ -168,7 +169,7 @@ final class FaultTrial {
   }
 
   private Map<Instance, Kind> victims(Kind kind) {
-    List<Instance> shuffled = new ArrayList<>(shop.instances());
+    List<Instance> shuffled = new ArrayList<>(deployment.instances());
     Collections.shuffle(shuffled, random);
     int count =
         switch (kind) {

@@ -19,7 +19,7 @@ import java.util.List;
  * A caller and the instances of {@code orders}, each on its own host, with what one system needs to
  * connect them. The Spring applications have the same classes for all systems. Not thread-safe.
  */
-final class Shop {
+final class OrdersDeployment {
   /** An instance. Each has another port, by which the caller's log names it. */
   record Instance(Host host, int port, ChildProcess process) {}
 
@@ -48,7 +48,7 @@ final class Shop {
   private final String gossipKey = newKey();
 
   /** Starts the system's server, if it has one, and the instances. Returns when they are ready. */
-  Shop(
+  OrdersDeployment(
       Contestant system, int size, RoutedNetwork network, ProcessGroup group, Installation programs)
       throws IOException {
     this.system = system;
