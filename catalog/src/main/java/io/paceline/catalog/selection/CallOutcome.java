@@ -22,7 +22,7 @@ public enum CallOutcome {
 
   /**
    * The instance responded that it cannot serve, as with HTTP's 5xx. Five in a row eject it, or
-   * more while other calls to it are outstanding and may still succeed.
+   * more if the instance or its service seems to be merely overloaded.
    */
   SERVER_ERROR,
 
@@ -34,7 +34,7 @@ public enum CallOutcome {
 
   /**
    * The request may have been sent, but it timed out or its connection broke. This ejects the
-   * instance, unless it has responded to a later call: then it counts as a server error.
+   * instance, unless it has responded to another call meanwhile: then it counts as a server error.
    */
   NO_RESPONSE,
 

@@ -65,10 +65,12 @@ final class Ejection {
    * @param outstanding its other calls. A busy instance rejects new calls before it completes these
    */
   Change onError(int outstanding, long nowNanos) {
-    failuresInARow++;
-    return failuresInARow >= failuresNeeded() + outstanding
-        ? eject(NANOS_MIN, nowNanos)
-        : Change.NONE;
+    if (++failuresInARow < failuresNeeded() + outstanding) {
+      return Change.NONE;
+    }
+    // When it returns, one more error ejects it again only if neither it nor the service is busy.
+    failuresInARow = FAILURES_MIN;
+    return eject(NANOS_MIN, nowNanos);
   }
 
   /** Notes a call during which the instance responded to nothing. That counts as five failures. */

@@ -33,6 +33,12 @@ final class InstanceLoad {
   /** A little more than one error is excused. */
   private static final double ERROR_ALLOWANCE = 1.2;
 
+  /**
+   * A call without a response counts as this many errors. An instance that lets calls time out may
+   * be drowning in them, and then one that rejects calls at once is the better choice.
+   */
+  private static final double NO_RESPONSE_WEIGHT = 4;
+
   /** Calls that take up to 30 % longer are alike. */
   private static final double DURATION_TOLERANCE = Math.log(1.3);
 
@@ -158,7 +164,7 @@ final class InstanceLoad {
     if (attempt <= lastBegunBeforeEjection) {
       return Change.NONE; // the calls that one fault hits together count once
     }
-    addSample(outcome != CallOutcome.SUCCESS, nowNanos - beganNanos, nowNanos);
+    addSample(outcome, nowNanos - beganNanos, nowNanos);
     Change change = canEject ? judge(attempt, outcome, nowNanos) : Change.NONE;
     if (change == Change.EJECTED) {
       lastBegunBeforeEjection = lastBegun;
@@ -166,10 +172,16 @@ final class InstanceLoad {
     return change;
   }
 
-  private void addSample(boolean isError, long durationNanos, long nowNanos) {
-    baseline.addOutcome(isError, nowNanos);
-    errors.add(isError ? 1 : 0, baseline.age(), ServiceBaseline.WINDOW);
-    if (isError) {
+  private void addSample(CallOutcome outcome, long durationNanos, long nowNanos) {
+    double error =
+        switch (outcome) {
+          case SUCCESS -> 0;
+          case NO_RESPONSE -> NO_RESPONSE_WEIGHT;
+          default -> 1;
+        };
+    baseline.addOutcome(error, nowNanos);
+    errors.add(error, baseline.age(), ServiceBaseline.WINDOW);
+    if (error > 0) {
       heldErrors = heldErrors(nowNanos) + 1;
       heldSinceNanos = nowNanos;
     } else {

@@ -18,7 +18,7 @@ final class ServiceBaseline {
   /** Added to each duration, so that differences far below it do not count. */
   private static final double RESOLUTION_NANOS = MILLISECONDS.toNanos(1);
 
-  /** The share of the calls that failed. */
+  /** The errors per call. */
   final RecentMean errors = new RecentMean();
 
   /** The {@linkplain #logOf logarithm} of the successful calls' durations. */
@@ -76,13 +76,13 @@ final class ServiceBaseline {
     longestRun = Math.max(longestRun, (double) Math.min(failures, WINDOW));
   }
 
-  synchronized void addOutcome(boolean isError, long nowNanos) {
+  synchronized void addOutcome(double error, long nowNanos) {
     double elapsed = Math.max(0, nowNanos - agedAtNanos);
     agedAtNanos = nowNanos;
     double step = Math.min(elapsed / MEMORY_NANOS, 1 / (MEMORY_ROUNDS * instances));
     age = age + step;
     longestRun *= 1 - step;
-    errors.add(isError ? 1 : 0, age, WINDOW * instances);
+    errors.add(error, age, WINDOW * instances);
   }
 
   synchronized void addDuration(double logarithm) {

@@ -61,14 +61,14 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #call} chooses an instance, reports the outcome and retries. An asynchronous client
  * takes these steps itself, beginning with {@link #choose()}.
  *
- * <p>Reuse one chooser per service: it holds the outstanding calls, the ejections and the retry
- * budget.
+ * <p>Reuse one chooser per service: it holds what the calls have shown about each instance, the
+ * ejections and the retry budget.
  *
  * <p>An instance that fails a {@linkplain Chosen#begin reported call} is ejected, for this chooser
- * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it keeps failing,
- * or as soon as the catalog shows that it was replaced or has recovered. While all eligible
- * instances are ejected, all are used, and the first success returns them all. A call without a
- * response also asks gossip to probe the instance's member.
+ * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it stays
+ * unreachable, or as soon as the catalog shows that it was replaced or has recovered. While all
+ * eligible instances are ejected, all are used, and the first success returns them all. A call
+ * without a response also asks gossip to probe the instance's member.
  *
  * <p>It fails over to linked datacenters: see {@link ServiceCatalog#lookup(String)}.
  *

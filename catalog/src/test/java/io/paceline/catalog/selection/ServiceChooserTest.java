@@ -306,6 +306,9 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     List<CallAttempt> running = List.of(chosen(chooser, "b").begin(), chosen(chooser, "b").begin());
     assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(5 + running.size());
+
+    assertReturnsAfter(chooser, 5);
+    assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(running.size());
   }
 
   @Test
