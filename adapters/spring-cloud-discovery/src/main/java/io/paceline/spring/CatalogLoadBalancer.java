@@ -3,6 +3,7 @@ package io.paceline.spring;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.selection.ServiceChooser;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,14 +38,21 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
       String service,
       PacelineLifecycle lifecycle,
       DiscoveryRules rules,
+      List<ChooserCustomizer> customizers,
       ReactorServiceInstanceLoadBalancer fallback) {
     this.service = service;
-    this.source = lifecycle.derived(paceline -> source(paceline, service, rules));
+    this.source = lifecycle.derived(paceline -> source(paceline, service, rules, customizers));
     this.fallback = fallback;
   }
 
-  private static Source source(Paceline paceline, String service, DiscoveryRules rules) {
-    return new Source(paceline.catalog(), rules.restrict(paceline.chooser(service)).build());
+  private static Source source(
+      Paceline paceline,
+      String service,
+      DiscoveryRules rules,
+      List<ChooserCustomizer> customizers) {
+    ServiceChooser.Builder builder = rules.restrict(paceline.chooser(service));
+    customizers.forEach(customizer -> customizer.customize(service, builder));
+    return new Source(paceline.catalog(), builder.build());
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.paceline.spring;
 
 import feign.Client;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.paceline.catalog.selection.ChooserMeters;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -35,6 +37,17 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnBean({DiscoveryRules.class, LoadBalancerClientFactory.class})
 @LoadBalancerClients(defaultConfiguration = ServiceContextConfiguration.class)
 public class PacelineLoadBalancerAutoConfiguration {
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+  static class ForMicrometer {
+    /** Looks for the registry late, so that the order of the configurations does not matter. */
+    @Bean
+    ChooserCustomizer pacelineChooserMeters(ObjectProvider<MeterRegistry> registries) {
+      return (service, builder) ->
+          registries.ifUnique(registry -> builder.listener(new ChooserMeters(registry)));
+    }
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.web.client.RestClient")
   static class ForRestClient {

@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -57,8 +58,10 @@ final class ServiceContextConfiguration {
       return balancer;
     }
     String service = requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
+    List<ChooserCustomizer> customizers =
+        context.getBeanProvider(ChooserCustomizer.class).orderedStream().toList();
     return new CatalogLoadBalancer(
-        service, context.getBean(PacelineLifecycle.class), rules, balancer);
+        service, context.getBean(PacelineLifecycle.class), rules, customizers, balancer);
   }
 
   /**

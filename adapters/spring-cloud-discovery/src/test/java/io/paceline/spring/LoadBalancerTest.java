@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
 import io.paceline.testing.Ports;
@@ -98,6 +100,11 @@ class LoadBalancerTest {
         configuration = OwnBalancer.class)
   })
   static class Caller {
+    @Bean
+    MeterRegistry meters() {
+      return new SimpleMeterRegistry();
+    }
+
     @Bean
     @LoadBalanced
     RestClient.Builder balancedRestClient() {
@@ -282,6 +289,10 @@ class LoadBalancerTest {
       assertThat(client.post(service, "order 1")).isEqualTo("order 1");
       assertThat(attempts).containsExactly(refusing, echoPort());
       assertThat(chosenPorts(service)).containsExactly(echoPort());
+      MeterRegistry meters = caller.getBean(MeterRegistry.class);
+      for (String name : List.of("paceline.chooser.ejections", "paceline.chooser.retries")) {
+        assertThat(meters.get(name).tag("service", service).counter().count()).isEqualTo(1);
+      }
     }
   }
 
