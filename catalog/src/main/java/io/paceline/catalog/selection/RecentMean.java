@@ -25,7 +25,8 @@ final class RecentMean {
     double total = Math.min(weightAt(age) + 1, window);
     double distance = sample - mean;
     double moved = mean + distance / total;
-    variance = variance + (distance * (sample - moved) - variance) / total;
+    double before = variance;
+    variance = before + (distance * (sample - moved) - before) / total;
     mean = moved;
     weight = total;
     updatedAtAge = age;

@@ -1,5 +1,6 @@
 package io.paceline.simulator.cli;
 
+import io.paceline.simulator.balancing.BalancerReport;
 import io.paceline.simulator.lifeguard.LifeguardReport;
 import io.paceline.simulator.scale.CrashRun;
 import io.paceline.simulator.scale.ScaleReport;
@@ -189,6 +190,22 @@ public final class SimulatorMain implements Callable<Integer> {
     return runExperiment(() -> CrashRun.run(seed, members, out), new Charts());
   }
 
+  @Command(description = "Compares the load balancer with four others, in random situations.")
+  int balancing(
+      @Option(
+              names = {"--seed", "--seeds"},
+              paramLabel = "N|A..B",
+              defaultValue = "1..100",
+              description = "one situation for each seed (default: 1..100)")
+          Seeds situations,
+      @Mixin Charts charts) {
+    // The choosers would log thousands of ejections.
+    System.setProperty("org.slf4j.simpleLogger.log.io.paceline.catalog.selection", "error");
+    return runExperiment(
+        () -> BalancerReport.of(situations.first(), situations.last()).write(out, charts.folder),
+        charts);
+  }
+
   private boolean runCalm() {
     return datacenters > 1
         ? WanScaleRun.run(seeds.first(), datacenters, nodes, duration, out)
@@ -281,7 +298,7 @@ public final class SimulatorMain implements Callable<Integer> {
     }
   }
 
-  /** The option that both experiments have. */
+  /** The option of the experiments that draw charts. */
   static final class Charts {
     @Option(
         names = "--charts",

@@ -1,0 +1,124 @@
+package io.paceline.simulator.balancing;
+
+import static io.paceline.simulator.report.MarkdownTable.number;
+
+import io.paceline.simulator.report.LineChart;
+import io.paceline.simulator.report.LineChart.Axis;
+import io.paceline.simulator.report.MarkdownTable;
+import io.paceline.simulator.report.Samples;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
+
+/** Runs random situations with every balancer, and compares each with round robin. */
+public final class BalancerReport {
+  /** Covers each combination of a duration and a distribution five times. */
+  private static final int NAMED_RUNS = 60;
+
+  private static final double UNEVEN = 1.25;
+
+  private final long firstSeed;
+  private final List<Standing> standings;
+
+  private BalancerReport(long firstSeed, List<Standing> standings) {
+    this.firstSeed = firstSeed;
+    this.standings = standings;
+  }
+
+  /** Runs one situation for each seed, including both ends. */
+  public static BalancerReport of(long firstSeed, long lastSeed) {
+    return new BalancerReport(
+        firstSeed,
+        Standing.ofAll(
+            LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(Situation::random).toList()));
+  }
+
+  /** Prints the tables and the situations that Paceline loses, and writes two charts. */
+  public void write(PrintStream out, Path folder) throws IOException {
+    out.println(summary());
+    out.println(namedSituations());
+    for (Standing.Match match : standings.get(Contender.PACELINE.ordinal()).matches()) {
+      if (match.isLost()) {
+        out.printf(
+            Locale.ROOT,
+            "%.2f times the failed calls, %.2f times the p99 in %s%n",
+            match.failureRatio(),
+            match.p99Ratio(),
+            match.situation());
+      }
+    }
+    Files.createDirectories(folder);
+    chart("Failed calls", Standing.Match::failureRatio)
+        .write(folder.resolve("balancer-failed.svg"));
+    chart("p99 latency", Standing.Match::p99Ratio).write(folder.resolve("balancer-p99.svg"));
+  }
+
+  private MarkdownTable summary() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "balancer",
+            "failed calls",
+            "failed calls ÷ round robin's",
+            "p99 ÷ round robin's",
+            "situations with more failed calls",
+            "with a worse p99",
+            "with uneven load");
+    for (Standing standing : standings) {
+      table.row(
+          standing.contender().title,
+          number(100 * standing.meanFailedShare(), 1) + " %",
+          number(standing.geometricMean(Standing.Match::failureRatio), 2),
+          number(standing.geometricMean(Standing.Match::p99Ratio), 2),
+          count(standing, match -> match.own().failsMoreThan(match.roundRobin())),
+          count(standing, match -> match.own().isSlowerThan(match.roundRobin())),
+          count(standing, match -> match.own().imbalance() > UNEVEN));
+    }
+    return table;
+  }
+
+  private static String count(Standing standing, Predicate<Standing.Match> condition) {
+    return Long.toString(standing.matches().stream().filter(condition).count());
+  }
+
+  private MarkdownTable namedSituations() {
+    List<Contender> contenders = Contender.distinct();
+    String[] cells = new String[1 + contenders.size()];
+    cells[0] = "calls sent to the faulty instances";
+    for (int i = 0; i < contenders.size(); i++) {
+      cells[1 + i] = contenders.get(i).title;
+    }
+    MarkdownTable table = new MarkdownTable(cells);
+    for (NamedSituation situation : NamedSituation.values()) {
+      cells[0] = situation.title;
+      for (int i = 0; i < contenders.size(); i++) {
+        double calls = situation.meanSentToFaulty(contenders.get(i), firstSeed, NAMED_RUNS);
+        double percent = 100 * calls / situation.callsDuringFault();
+        cells[1 + i] = number(calls, 1) + " (" + number(percent, 1) + " %)";
+      }
+      table.row(cells);
+    }
+    return table;
+  }
+
+  private LineChart chart(String measure, ToDoubleFunction<Standing.Match> ratio) {
+    LineChart chart =
+        new LineChart(
+            measure + " in " + standings.get(0).matches().size() + " random situations",
+            Axis.linear("situations, from each balancer's best to its worst (%)"),
+            Axis.logarithmic("% of round robin's (lower is better)"));
+    for (Contender contender : Contender.distinct()) {
+      Samples ratios =
+          Samples.of(standings.get(contender.ordinal()).matches().stream().mapToDouble(ratio));
+      for (int percent = 0; percent <= 100; percent += 2) {
+        chart.add(contender.title, percent, 100 * ratios.quantile(percent / 100.0));
+      }
+    }
+    return chart;
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.simulator.balancing;
+
+/**
+ * What the callers saw in one run.
+ *
+ * @param failed the calls that did not get the answer of a healthy instance, or got a 500
+ * @param p99 the seconds within which 99 % of the calls succeeded. A failed call counts with the
+ *     timeout, because otherwise a balancer could improve its p99 by failing calls quickly
+ * @param p99Max the upper end of its confidence interval, by three standard deviations
+ * @param sentToFaulty the attempts that went to an instance during its fault
+ * @param imbalance the calls of the busiest instance without a fault, divided by the mean of those
+ */
+record CallResults(
+    int calls, int failed, double p99, double p99Max, int sentToFaulty, double imbalance) {
+  /** A difference of a tenth counts as noise. */
+  private static final double NOISE = 1.1;
+
+  double failedShare() {
+    return failed / (double) calls;
+  }
+
+  /** Small counts vary by their square root, so three standard deviations are allowed besides. */
+  boolean failsMoreThan(CallResults other) {
+    return failed > other.failed * NOISE + 3 * Math.sqrt(other.failed + 1.0);
+  }
+
+  boolean isSlowerThan(CallResults other) {
+    return p99 > other.p99Max * NOISE;
+  }
+}

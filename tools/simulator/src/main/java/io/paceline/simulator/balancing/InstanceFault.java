@@ -1,0 +1,51 @@
+package io.paceline.simulator.balancing;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * What is wrong with an instance, and when. The catalog never notices it, so each balancer has only
+ * its own calls to learn from.
+ *
+ * @param severity see each kind
+ * @param from the start, in seconds
+ * @param until the end, in seconds; may be infinite
+ */
+record InstanceFault(Kind kind, double severity, double from, double until) {
+  static final InstanceFault NONE = new InstanceFault(Kind.NONE, 0, 0, 0);
+
+  enum Kind {
+    NONE,
+    /** The process is gone: its calls break, and its port refuses connections. */
+    LOST,
+    /** The process is paused or its host is silent: nothing responds. */
+    FROZEN,
+    /** Each call takes {@code severity} times as long. */
+    SLOW,
+    /** The first call takes {@code severity} times as long, and each further one a bit less. */
+    COLD,
+    /** A share of {@code severity} of the calls ends with the status 500. */
+    FAILING,
+    /** Each call is rejected at once, with the status {@code severity}. */
+    REJECTING
+  }
+
+  /** Returns a fault that begins in the first half of a run with this duration. */
+  static InstanceFault random(RandomGenerator random, double seconds) {
+    Kind kind = Kind.values()[random.nextInt(1, Kind.values().length)];
+    double severity =
+        switch (kind) {
+          case NONE, LOST, FROZEN -> 0;
+          case SLOW, COLD -> Situation.logUniform(random, 2, 100);
+          case FAILING -> Situation.logUniform(random, 0.05, 0.9);
+          case REJECTING -> new int[] {404, 429, 503}[random.nextInt(3)];
+        };
+    double from = random.nextInt(4) == 0 ? 0 : random.nextDouble() * seconds / 2;
+    double length =
+        random.nextBoolean() ? Double.POSITIVE_INFINITY : random.nextDouble() * seconds / 2;
+    return new InstanceFault(kind, severity, from, from + length);
+  }
+
+  boolean isActive(double time) {
+    return from <= time && time < until;
+  }
+}

@@ -1,0 +1,99 @@
+package io.paceline.simulator.balancing;
+
+import io.paceline.simulator.balancing.InstanceFault.Kind;
+import java.util.PriorityQueue;
+
+/** An instance with a fixed number of workers, and one queue in front of them. */
+final class SimulatedInstance {
+  /** The status of a call that could not connect. Every balancer may retry it. */
+  static final int REFUSED = -1;
+
+  /** The status of a call that timed out, or whose connection broke. */
+  static final int NO_RESPONSE = 0;
+
+  private static final double ROUND_TRIP = 0.000_5;
+
+  /** After this many calls, a cold instance has lost 1/e of its slowness. */
+  private static final double WARM_UP_CALLS = 50;
+
+  /**
+   * A call, which is the same for every balancer.
+   *
+   * @param start in seconds
+   * @param work the seconds that it takes at a healthy instance
+   * @param status what a healthy instance responds
+   * @param luck from 0 to 1; decides whether a partly failing instance fails it
+   */
+  record Request(int caller, double start, double work, int status, double luck) {}
+
+  /** What the caller sees, and when. */
+  record Reply(int status, double time) {}
+
+  private final Situation situation;
+  private final InstanceFault fault;
+
+  /** When each busy worker will be free. */
+  private final PriorityQueue<Double> busyUntil = new PriorityQueue<>();
+
+  private int coldCalls;
+
+  SimulatedInstance(Situation situation, InstanceFault fault) {
+    this.situation = situation;
+    this.fault = fault;
+  }
+
+  /** Takes a call. The times of successive calls must not decrease. */
+  Reply call(Request request, double now) {
+    Kind active = fault.isActive(now) ? fault.kind() : Kind.NONE;
+    double deadline = request.start() + situation.timeout();
+    Reply reply =
+        switch (active) {
+          case LOST -> new Reply(REFUSED, now);
+          case REJECTING -> new Reply((int) fault.severity(), now);
+          case FROZEN -> serve(request, fault.until(), deadline, active);
+          default -> interrupted(serve(request, now, deadline, active), now);
+        };
+    double arrival = reply.time() + ROUND_TRIP;
+    return arrival < deadline
+        ? new Reply(reply.status(), arrival)
+        : new Reply(NO_RESPONSE, deadline);
+  }
+
+  private Reply serve(Request request, double now, double deadline, Kind active) {
+    boolean areAllBusy = busyUntil.size() == situation.workers();
+    double start = areAllBusy ? Math.max(now, busyUntil.element()) : now;
+    if (start - now > situation.maxWait()) {
+      return new Reply(503, now);
+    }
+    if (start >= deadline) {
+      return new Reply(NO_RESPONSE, deadline); // the instance skips a call that nobody waits for
+    }
+    double end = start + request.work() * slowness(active);
+    if (areAllBusy) {
+      busyUntil.remove();
+    }
+    busyUntil.add(end);
+    boolean fails = active == Kind.FAILING && request.luck() < fault.severity();
+    return new Reply(fails ? 500 : request.status(), end);
+  }
+
+  private double slowness(Kind active) {
+    return switch (active) {
+      case SLOW -> fault.severity();
+      case COLD -> 1 + (fault.severity() - 1) * StrictMath.exp(-coldCalls++ / WARM_UP_CALLS);
+      default -> 1;
+    };
+  }
+
+  /** Applies a kill or a freeze that begins while the call is in flight. */
+  private Reply interrupted(Reply reply, double now) {
+    if (now >= fault.from() || reply.time() <= fault.from()) {
+      return reply;
+    }
+    return switch (fault.kind()) {
+      case LOST -> new Reply(NO_RESPONSE, fault.from());
+      case FROZEN -> new Reply(reply.status(), reply.time() + fault.until() - fault.from());
+      default -> reply;
+    };
+  }
+}

@@ -1,0 +1,161 @@
+package io.paceline.simulator.balancing;
+
+import io.paceline.simulator.SeededRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/**
+ * A service, its callers and its faults. All times are in seconds.
+ *
+ * @param seed determines the calls: when they arrive, at which caller, and how much work they are
+ * @param calls how many calls all callers make together
+ * @param rate their calls per second. They arrive at random, whether or not earlier ones have ended
+ * @param work how the durations of the calls vary
+ * @param meanWork the mean duration of a call at a healthy instance that has a free worker
+ * @param workers how many calls an instance works on at once
+ * @param maxWait an instance rejects a call with 503 if it would wait longer for a worker; infinite
+ *     for an instance that never sheds load
+ * @param timeout when a caller gives up
+ * @param notFoundShare the share of the calls whose right answer is 404, at every instance
+ * @param errorShare the share of the calls that fail with 500, at every instance
+ * @param faults one for each instance
+ */
+record Situation(
+    long seed,
+    int callers,
+    int calls,
+    double rate,
+    Work work,
+    double meanWork,
+    int workers,
+    double maxWait,
+    double timeout,
+    double notFoundShare,
+    double errorShare,
+    List<InstanceFault> faults) {
+
+  /** The calls of a random situation. This bounds the cost of simulating it. */
+  static final int CALLS = 30_000;
+
+  /** Keeps a run at least 30 times as long as a call. */
+  private static final double OUTSTANDING_MAX = CALLS / 30.0;
+
+  /** Distributions of a call's duration, each with the mean 1. */
+  enum Work {
+    /** Between a half and one and a half. */
+    STEADY,
+    EXPONENTIAL,
+    /** Log-normal; one call in a hundred takes ten times as long as the median. */
+    LONG_TAIL,
+    /** One call in twenty takes fifty times as long as the others. */
+    TWO_KINDS;
+
+    double draw(RandomGenerator random) {
+      double uniform = random.nextDouble();
+      return switch (this) {
+        case STEADY -> 0.5 + uniform;
+        case EXPONENTIAL -> -StrictMath.log(1 - uniform);
+        case LONG_TAIL -> StrictMath.exp(gaussian(uniform, random.nextDouble()) - 0.5);
+        case TWO_KINDS -> (0.5 + uniform) * (random.nextInt(20) == 0 ? 50 : 1) / 3.45;
+      };
+    }
+
+    /** The Box-Muller transform, because the JDK's method may differ between releases. */
+    private static double gaussian(double first, double second) {
+      return Math.sqrt(-2 * StrictMath.log(1 - first)) * StrictMath.cos(2 * Math.PI * second);
+    }
+  }
+
+  /** Returns the situation of a seed. */
+  static Situation random(long seed) {
+    SeededRandom random = new SeededRandom(seed).split();
+    int instances = (int) logUniform(random, 2, 201);
+    int callers = (int) logUniform(random, 1, 1_001);
+    double rate = logUniform(random, 1, 10_000);
+    double load = 0.05 + 1.15 * random.nextDouble();
+
+    // Whole workers cannot give the load exactly, so the duration is then adjusted. If few calls
+    // are spread over many instances, it reaches its limit, and the load is lower.
+    double longest = Math.min(5, OUTSTANDING_MAX / rate);
+    double wanted = logUniform(random, 0.001, longest);
+    int workers = (int) Math.max(1, Math.round(rate * wanted / load / instances));
+    double meanWork = Math.min(longest, load * instances * workers / rate);
+
+    double[] maxWaits = {0, meanWork * logUniform(random, 1, 10), Double.POSITIVE_INFINITY};
+    return new Situation(
+        seed,
+        callers,
+        CALLS,
+        rate,
+        Work.values()[random.nextInt(Work.values().length)],
+        meanWork,
+        workers,
+        maxWaits[random.nextInt(maxWaits.length)],
+        Math.max(0.1, meanWork * logUniform(random, 25, 250)),
+        random.nextInt(4) == 0 ? logUniform(random, 0.01, 0.3) : 0,
+        random.nextInt(4) == 0 ? logUniform(random, 0.001, 0.05) : 0,
+        randomFaults(random, instances, CALLS / rate));
+  }
+
+  /** Up to three faults. Each hits any number of instances together, and more often few. */
+  private static List<InstanceFault> randomFaults(
+      RandomGenerator random, int instances, double seconds) {
+    List<InstanceFault> faults =
+        new ArrayList<>(Collections.nCopies(instances, InstanceFault.NONE));
+    int[] counts = {0, 1, 1, 2, 3};
+    for (int left = counts[random.nextInt(counts.length)]; left > 0; left--) {
+      InstanceFault fault = InstanceFault.random(random, seconds);
+      for (int hit = (int) logUniform(random, 1, instances); hit > 0; hit--) {
+        faults.set(random.nextInt(instances), fault);
+      }
+    }
+    return List.copyOf(faults);
+  }
+
+  static double logUniform(RandomGenerator random, double min, double max) {
+    return min * StrictMath.pow(max / min, random.nextDouble());
+  }
+
+  int instances() {
+    return faults.size();
+  }
+
+  /** Returns the work that arrives, as a share of what all instances can do while healthy. */
+  double load() {
+    return rate * meanWork / workers / instances();
+  }
+
+  @Override
+  public String toString() {
+    Map<String, Long> faulty =
+        faults.stream()
+            .filter(fault -> fault.kind() != InstanceFault.Kind.NONE)
+            .collect(
+                Collectors.groupingBy(
+                    fault -> String.format(Locale.ROOT, "%s %.3g", fault.kind(), fault.severity()),
+                    TreeMap::new,
+                    Collectors.counting()));
+    return String.format(
+        Locale.ROOT,
+        "seed %d: %d instances of %d workers, %d callers, %.0f calls/s, %s %.0f ms, load %.0f %%,"
+            + " wait %.0f ms, 404 %.0f %%, 500 %.1f %%, %s",
+        seed,
+        instances(),
+        workers,
+        callers,
+        rate,
+        work,
+        meanWork * 1_000,
+        load() * 100,
+        maxWait * 1_000,
+        notFoundShare * 100,
+        errorShare * 100,
+        faulty);
+  }
+}

@@ -1,0 +1,95 @@
+package io.paceline.simulator.balancing;
+
+import static io.paceline.simulator.balancing.Contender.LEAST_REQUESTS;
+import static io.paceline.simulator.balancing.Contender.OUTLIER_DETECTION;
+import static io.paceline.simulator.balancing.Contender.PACELINE;
+import static io.paceline.simulator.balancing.Contender.PEAK_EWMA;
+import static io.paceline.simulator.balancing.Contender.ROUND_ROBIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.offset;
+
+import io.paceline.simulator.balancing.InstanceFault.Kind;
+import io.paceline.simulator.balancing.Situation.Work;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The goals of the default balancer. {@code -Dpaceline.seed=N} replays a run. */
+class BalancingTest {
+  private static final long SEED =
+      Long.getLong("paceline.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
+
+  private static final InstanceFault HEALTHY = InstanceFault.NONE;
+
+  @BeforeAll
+  static void printSeed() {
+    System.out.println("BalancingTest: -Dpaceline.seed=" + SEED);
+  }
+
+  /** The limits are 2 calls, and 1 %, 3 % and 2 % of the calls during the fault. */
+  @Randomized
+  @ParameterizedTest
+  @CsvSource({"ONE_SILENT, 2", "HALF_SILENT, 10", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
+  void faulty_instances_get_few_calls_on_average(NamedSituation situation, double limit) {
+    assertThat(situation.meanSentToFaulty(PACELINE, SEED, Suite.rounds(12, 240)))
+        .isLessThanOrEqualTo(limit);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {404, 429, 503})
+  void quick_rejections_attract_the_calls_of_least_requests_but_not_those_of_paceline(int status) {
+    InstanceFault rejecting =
+        new InstanceFault(Kind.REJECTING, status, 0, Double.POSITIVE_INFINITY);
+    Situation situation = shedding(1, 200, List.of(rejecting, HEALTHY, HEALTHY, HEALTHY));
+
+    assertThat(CallSimulation.run(situation, LEAST_REQUESTS).failedShare()).isGreaterThan(0.4);
+    assertThat(CallSimulation.run(situation, PACELINE).failedShare()).isLessThan(0.03);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 560", "1, 720", "1, 880", "20, 880"})
+  void an_overload_of_healthy_instances_is_spread_evenly_and_not_made_worse(int callers, int rate) {
+    Situation situation = shedding(callers, rate, Collections.nCopies(4, HEALTHY));
+    CallResults results = CallSimulation.run(situation, PACELINE);
+
+    assertThat(results.failsMoreThan(CallSimulation.run(situation, ROUND_ROBIN))).isFalse();
+    assertThat(results.imbalance()).isLessThan(1.1);
+  }
+
+  /** Erlang's loss formula gives 21.5 % for 10 workers and as much work as they can do. */
+  @Test
+  void a_simulated_instance_sheds_as_many_calls_as_queueing_theory_predicts() {
+    assertThat(CallSimulation.run(shedding(1, 200, List.of(HEALTHY)), ROUND_ROBIN).failedShare())
+        .isCloseTo(0.215, offset(0.05));
+  }
+
+  @Test
+  void each_rival_avoids_the_fault_that_it_was_designed_for() {
+    assertThat(NamedSituation.ONE_SILENT.meanSentToFaulty(ROUND_ROBIN, SEED, 1)).isGreaterThan(90);
+    assertThat(NamedSituation.ONE_SILENT.meanSentToFaulty(LEAST_REQUESTS, SEED, 1)).isLessThan(20);
+    assertThat(NamedSituation.ONE_SLOW.meanSentToFaulty(PEAK_EWMA, SEED, 1)).isLessThan(60);
+
+    InstanceFault failing = new InstanceFault(Kind.REJECTING, 503, 0, Double.POSITIVE_INFINITY);
+    Situation situation = shedding(1, 200, List.of(failing, HEALTHY, HEALTHY, HEALTHY));
+    assertThat(CallSimulation.run(situation, OUTLIER_DETECTION).sentToFaulty()).isLessThan(20);
+  }
+
+  @Test
+  void a_situation_gives_the_same_results_each_time() {
+    Situation situation = shedding(3, 880, Collections.nCopies(4, HEALTHY));
+    assertThat(CallSimulation.run(situation, PACELINE))
+        .isEqualTo(CallSimulation.run(situation, PACELINE));
+  }
+
+  /** Each instance works on ten calls of 50 ms, which is 200 a second, and rejects further ones. */
+  private static Situation shedding(int callers, double rate, List<InstanceFault> faults) {
+    return new Situation(SEED, callers, 8_000, rate, Work.STEADY, 0.05, 10, 0, 10, 0, 0, faults);
+  }
+}
