@@ -56,8 +56,8 @@ final class Guarantees {
   /** An owner finds what Consul has lost when it next compares its node, at most 36 s later. */
   private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
 
-  /** Gossip marks a service as stale after this time if Consul has an old port of an instance. */
-  private static final Duration OVERDUE_BOUND = Duration.ofSeconds(7);
+  /** A member marks a service as stale 5 s after it has read an old port from Consul. */
+  private static final Duration OVERDUE_BOUND = Duration.ofSeconds(10);
 
   /** A change may still be on its way for this long, without any fault. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
