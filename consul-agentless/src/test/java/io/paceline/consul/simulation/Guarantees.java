@@ -139,7 +139,7 @@ final class Guarantees {
 
   /** An owner that is down for good is no outage: the member must then omit its instances. */
   private boolean mustBeAnswered(Host viewer, List<Endpoint> truth) {
-    Duration ofStop = world.gossip.isPresent() ? ANSWER_BOUND : SESSION_BOUND;
+
     Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
     return viewer.isSoundFor(ofPath)
         && world.consulDown.isOverFor(ofPath)
@@ -149,12 +149,16 @@ final class Guarantees {
         && truth.stream()
             .flatMap(endpoint -> endpoint.owner.stream())
             .allMatch(
-                owner ->
-                    owner.isSoundFor(ANSWER_BOUND)
-                        || (owner.down.isOngoing()
-                            && owner.down.isUnchangedFor(ofStop)
-                            && world.consulDown.isOverFor(ofStop)
-                            && world.dataLoss.isOverFor(ofStop)));
+                owner -> owner.isSoundFor(ANSWER_BOUND) || mustKnowThatItIsDown(viewer, owner));
+  }
+
+  private boolean mustKnowThatItIsDown(Host viewer, Host owner) {
+    boolean witnessed = world.gossip.isPresent() && viewer.down.precedes(owner.down, IN_FLIGHT);
+    Duration bound = witnessed ? ANSWER_BOUND : SESSION_BOUND;
+    return owner.down.isOngoing()
+        && owner.down.isUnchangedFor(bound)
+        && world.consulDown.isOverFor(bound)
+        && world.dataLoss.isOverFor(bound);
   }
 
   private boolean isGossiped(Endpoint endpoint) {
