@@ -239,7 +239,8 @@ export function service(seen, { name }) {
   }
   const title = el('h1', {}, name, badge(found.status));
   const domain = seen.overview.DNSDomain;
-  const names = domain && section('DNS names', dnsNames(found, domain));
+  const shown = found.instances.filter(({ status }) => status !== 'lost');
+  const names = domain && section('DNS names', dnsNames({ ...found, instances: shown }, domain));
   if (found.status === 'down') {
     return [title, el('p', { class: 'sums' }, 'No instance is left: ', lastSeen(found)), remote, names];
   }

@@ -65,6 +65,7 @@ class PageIT {
       b.kill();
     }
     browser.awaitText("main", text -> text.contains("Lost with its") && text.contains("1 of 2"));
+    assertThat(browser.text(".names")).doesNotContain("undefined");
     assertThat(browser.text("#connection")).endsWith("a in dc1");
     assertThat(browser.text("#announcements")).contains("b failed"); // is read out
     browser.go("#/");
