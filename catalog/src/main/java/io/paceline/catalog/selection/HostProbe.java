@@ -1,6 +1,7 @@
 package io.paceline.catalog.selection;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Transport;
 import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
 import java.net.Proxy;
@@ -20,7 +21,7 @@ final class HostProbe {
   /** How the instance's host answered. */
   enum Answer {
     ACCEPTED,
-    /** The port is closed, or there is no route to the address. */
+    /** The port is closed or is no TCP port, or there is no route to the address. */
     REFUSED,
     NONE
   }
@@ -53,6 +54,9 @@ final class HostProbe {
 
   /** Probes on this thread. */
   Answer probe() {
+    if (instance.instance().transport() != Transport.TCP) {
+      return Answer.REFUSED; // a firewall may drop TCP to the port of a working instance
+    }
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.setSoLinger(true, 0); // leaves no port in TIME_WAIT
       socket.connect(instance.socketAddress(), (int) timeout.get().toMillis());

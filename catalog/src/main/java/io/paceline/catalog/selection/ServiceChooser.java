@@ -210,7 +210,7 @@ public final class ServiceChooser {
    *
    * <p>A call does not wait for a silent host. Unless the instance has responded within the last
    * second, this method first opens a TCP connection to it. If that gets no answer within 250 ms,
-   * the call goes to another instance.
+   * the call goes to another instance. An instance that uses UDP is not probed.
    *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
    * to a second. It sets no other time limit, so give the call a timeout.

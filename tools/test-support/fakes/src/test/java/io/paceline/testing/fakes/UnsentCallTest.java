@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
@@ -97,6 +98,13 @@ class UnsentCallTest {
     register("a", silent.port());
     register("b", open.getLocalPort());
     assertThat(chooser.<String>call(instance -> instance.node().name())).isEqualTo("b");
+  }
+
+  @Test
+  void a_udp_instance_is_called_although_its_host_ignores_tcp() throws Exception {
+    catalog.put("a", register("a", silent.port()).toBuilder().transport(Transport.UDP).build());
+    register("b", open.getLocalPort());
+    assertThat(chooser.<String>call(instance -> instance.node().name())).isEqualTo("a");
   }
 
   @Test
