@@ -138,6 +138,7 @@ public final class ServerGroup implements AutoCloseable {
    * thread, so chained code must not block. It fails as {@code CANCELLED} if this client is closed
    * first. Cancelling it cancels the work.
    */
+  @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
   public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     submitted.add(result);
