@@ -368,6 +368,7 @@ public final class GossipNode implements AutoCloseable {
    *
    * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows it on a method
   public CompletableFuture<Void> setReservedTag(String name, String value) {
     return announcedTags.setReserved(name, value);
   }

@@ -438,7 +438,9 @@ final class OwnerLog {
     heapBytes += record.heapBytes();
     recordHashes += record.hash();
     tombstones += record.isTombstone() ? 1 : 0;
-    listener.onChange(before == null ? null : release(before), record.instance());
+    if (record.version() >= withheld.getOrDefault(record.id(), 0L)) { // else the bad news is newer
+      listener.onChange(before == null ? null : release(before), record.instance());
+    }
   }
 
   private void forget(CatalogRecord record) {

@@ -212,6 +212,9 @@ public final class KubernetesPods implements AutoCloseable {
       incomplete.addAll(storedServices);
       incomplete.addAll(services(to.reconciler().instances()));
     }
+    if (released && !stopping && !agents.isHandedOver(own.name, own.name)) {
+      incomplete.addAll(own.serviceNames()); // the stand-in is gone
+    }
     announce(to.member(), NodeAgents.tag(cluster, own.name, served), incomplete);
 
     hasServed = hasServed || serving;
@@ -224,7 +227,7 @@ public final class KubernetesPods implements AutoCloseable {
   /** Begins to stand in for the nodes that are assigned to this agent, and ends it for others. */
   private void assignStandIns(GossipNode member, NodeAgents agents) {
     List<String> assigned = agents.assignedTo(own.name);
-    for (StandIn standIn : standIns.values()) {
+    for (StandIn standIn : List.copyOf(standIns.values())) {
       String node = standIn.node.name;
       if (standIn.isDeleted()) {
         for (String failed : agents.failedOn(node)) {
@@ -294,7 +297,8 @@ public final class KubernetesPods implements AutoCloseable {
         break;
       } catch (IllegalArgumentException tooMany) {
         if (services.isEmpty()) {
-          throw tooMany;
+          log.error("no agent can stand in for this one: {}", tooMany.getMessage());
+          break;
         }
         omitted.add(services.pollLast());
       }

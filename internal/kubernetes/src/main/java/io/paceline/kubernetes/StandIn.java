@@ -46,11 +46,14 @@ final class StandIn implements AutoCloseable {
   }
 
   private void probeUntilClosed() {
+    boolean responded = false;
     try {
       while (true) {
         node.watch.awaitFirstList();
         // If no pod shows the node's address, nothing speaks against the API server's list.
-        running = node.watch.hasList() && node.address().map(Kubelet::runsAt).orElse(true);
+        boolean responds = node.watch.hasList() && node.address().map(Kubelet::runsAt).orElse(true);
+        running = responds || responded; // one failed probe may be a restart of the kubelet
+        responded = responds;
         onChange.run();
         if ((!running || node.services().isEmpty()) && lookups.tryTake(System.nanoTime())) {
           lookUp();
