@@ -111,7 +111,7 @@ public final class DiscoveryInterceptor {
               ? response
               : response.newBuilder().request(chain.request()).build();
         } catch (IOException e) {
-          if (isAbandoned(chain.call(), begunNanos)) {
+          if (isAbandoned(chain.call(), begunNanos) || delivery.isFromAnInterceptor(e)) {
             throw e;
           }
           attempt.fail(e);
@@ -245,6 +245,16 @@ public final class DiscoveryInterceptor {
           why.addSuppressed(e);
         }
       }
+    }
+
+    /** Whether the failure came before OkHttp had tried to reach the instance. */
+    boolean isFromAnInterceptor(IOException failure) {
+      boolean isBadAddress = attempt.entry().port() == 0 || failure instanceof UnknownHostException;
+      return !isBadAddress && !attempt.isSent() && isUntouched();
+    }
+
+    private synchronized boolean isUntouched() {
+      return sockets.isEmpty() && reason == null;
     }
 
     /** Replaces OkHttp's "Socket closed" with the reason why it was closed. */

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.Call;
+import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -79,6 +80,19 @@ class DiscoveryInterceptorTest extends HttpCallerContract {
     send(ORDERS);
     a.closeConnections();
     assertThat(send(ORDERS)).isEqualTo("a");
+  }
+
+  @Test
+  void a_failure_of_a_later_interceptor_is_not_retried_and_ejects_nothing() throws Exception {
+    instance("a");
+    instance("b");
+    Interceptor failing =
+        chain -> {
+          throw new IOException("no token");
+        };
+    http = http.newBuilder().addInterceptor(failing).build();
+    assertThatThrownBy(() -> send(ORDERS)).hasMessage("no token");
+    assertThat(catalog.probed()).isEmpty();
   }
 
   @Test

@@ -65,6 +65,9 @@ public final class CallAttempt implements AutoCloseable {
   private @Nullable CallOutcome outcome;
   private @Nullable Consumer<? super ConnectException> abort; // null unless it is being watched
   private @Nullable CompletableFuture<Void> nextLook;
+  private @Nullable CallAttempt successor; // begun when this one was given up, until retry()
+
+  private volatile boolean isRetryDenied;
 
   /**
    * Begins an attempt.
@@ -84,8 +87,9 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Watches the attempt until {@link #markSent} is called. The attempt is given up if its instance
-   * is withdrawn, or if its host is silent and there is another instance to try.
+   * Watches the attempt until {@link #markSent} is called. It is given up if its host is silent or
+   * its instance is no longer selected, provided that a retry is possible. It is also given up if
+   * the service has no eligible instance left.
    *
    * @param onGivenUp makes the client stop waiting, and fail with the given exception. It runs at
    *     most once, on a thread of Paceline
@@ -157,6 +161,7 @@ public final class CallAttempt implements AutoCloseable {
    */
   public void end(CallOutcome result) {
     requireNonNull(result, "result");
+    takeSuccessor().ifPresent(CallAttempt::close); // the call has ended without it
     CallOutcome first;
     synchronized (this) {
       if (outcome != null) {
@@ -226,7 +231,15 @@ public final class CallAttempt implements AutoCloseable {
 
   /** Like {@link #retry()}, for a request with a key; see {@link Strategy#rendezvousHash}. */
   public Optional<CallAttempt> retry(String key) {
-    return isGivenUp() ? chosen.chooser().retry(this, key) : Optional.empty();
+    if (!isGivenUp()) {
+      return Optional.empty();
+    }
+    Optional<CallAttempt> reserved = takeSuccessor();
+    if (reserved.isPresent() && key.isEmpty()) {
+      return reserved;
+    }
+    reserved.ifPresent(CallAttempt::close); // it was chosen without the key
+    return chosen.chooser().retry(this, key);
   }
 
   /** Whether this attempt or an earlier one of the call went to the instance. */
@@ -262,45 +275,67 @@ public final class CallAttempt implements AutoCloseable {
     }
     Identity identity = Identity.of(entry());
     Selection selection = chosen.chooser().selection();
-    if (selection.entries().stream().map(Identity::of).noneMatch(identity::equals)) {
-      abortIfWatched(selection.isEmpty() ? chosen.chooser().noInstance() : withdrawn());
-    } else if (chosen.host().isKnownToBeSilent() && reportAndFindReplacement()) {
-      abortIfWatched(unreachable());
+    if (selection.isEmpty()) {
+      abortIfWatched(chosen.chooser().noInstance(), null);
+    } else if (selection.entries().stream().map(Identity::of).noneMatch(identity::equals)) {
+      reserveRetry().ifPresent(next -> abortIfWatched(withdrawn(), next));
+    } else if (chosen.host().isKnownToBeSilent()) {
+      report(CallOutcome.CONNECT_FAILURE);
+      reserveRetry().ifPresent(next -> abortIfWatched(unreachable(), next));
     }
     lookLater();
   }
 
-  private void abortIfWatched(ConnectException reason) {
+  private void abortIfWatched(ConnectException reason, @Nullable CallAttempt next) {
     Consumer<? super ConnectException> action;
     synchronized (this) {
       action = abort;
-      if (action == null) {
-        return;
+      if (action != null) {
+        giveUp(next);
       }
-      giveUp();
     }
-    report(CallOutcome.CANCELLED); // a silent host has been reported already
-    action.accept(reason);
-  }
-
-  /** The last instance keeps the call, because it may only have lost one packet. */
-  private void giveUpIfReplaceable() {
-    if (reportAndFindReplacement()) {
-      giveUp();
+    if (action != null) {
+      report(CallOutcome.CANCELLED); // a silent host has been reported already
+      action.accept(reason);
+    } else if (next != null) {
+      next.close();
     }
   }
 
   /** The report comes first: only the ejection makes the instances of another zone eligible. */
-  private boolean reportAndFindReplacement() {
+  private void giveUpIfReplaceable() {
     report(CallOutcome.CONNECT_FAILURE);
-    return !chosen.chooser().selection().entries().stream().allMatch(this::hasTried);
+    reserveRetry().filter(next -> !giveUp(next)).ifPresent(CallAttempt::close);
   }
 
-  private synchronized void giveUp() {
-    if (!isSent && outcome == null) {
-      stopWatching();
-      outcome = CallOutcome.CONNECT_FAILURE;
+  /**
+   * Begins the next attempt before this one is given up. Without one, the call keeps waiting,
+   * because its host may only have lost a packet. The retry budget is asked once.
+   */
+  private Optional<CallAttempt> reserveRetry() {
+    if (isRetryDenied || chosen.chooser().selection().entries().stream().allMatch(this::hasTried)) {
+      return Optional.empty();
     }
+    Optional<CallAttempt> next = chosen.chooser().retry(this, "");
+    isRetryDenied = next.isEmpty();
+    return next;
+  }
+
+  /** Returns false if the attempt was sent or has ended. */
+  private synchronized boolean giveUp(@Nullable CallAttempt next) {
+    if (isSent || outcome != null) {
+      return false;
+    }
+    stopWatching();
+    outcome = CallOutcome.CONNECT_FAILURE;
+    successor = next;
+    return true;
+  }
+
+  private synchronized Optional<CallAttempt> takeSuccessor() {
+    Optional<CallAttempt> next = Optional.ofNullable(successor);
+    successor = null;
+    return next;
   }
 
   private synchronized boolean isWatched() {

@@ -72,6 +72,30 @@ class UnsentCallTest {
   }
 
   @Test
+  void an_attempt_is_not_given_up_if_the_retry_budget_is_used_up() throws Exception {
+    register("a", 0);
+    register("b", 0);
+    for (int i = 0; i < 200; i++) {
+      CallAttempt failed = begin();
+      failed.end(CallOutcome.CONNECT_FAILURE);
+      failed.retry().ifPresent(CallAttempt::close);
+    }
+    // The next call deposits a fifth of a retry, which must not complete one.
+    for (boolean isRetried = false; !isRetried; ) {
+      CallAttempt failed = begin();
+      failed.end(CallOutcome.CONNECT_FAILURE);
+      isRetried = failed.retry().isPresent();
+    }
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+
+    CallAttempt attempt =
+        chooser.choose("", it -> it.port() == silent.port()).orElseThrow().begin();
+    attempt.handOver();
+    assertThat(attempt.markSent()).isTrue();
+  }
+
+  @Test
   void an_attempt_that_was_sent_is_never_retried() {
     register("a", 0);
     register("b", open.getLocalPort());
