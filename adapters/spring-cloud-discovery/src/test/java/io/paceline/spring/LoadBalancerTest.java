@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
 import io.paceline.testing.Ports;
+import io.paceline.testing.fakes.ScriptedHttpServer;
 import io.paceline.testing.fakes.SilentHost;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,6 +80,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** An application calls real servers through Spring Cloud LoadBalancer. Each test has a service. */
 @Timeout(180)
+@SuppressWarnings("removal") // RestTemplate, on Spring Boot 4
 class LoadBalancerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -342,10 +344,7 @@ class LoadBalancerTest {
   /** Each client, with and without a body, is killed or sends a redirect to its own closed port. */
   static Stream<Arguments> lastWords() {
     String redirect =
-        "HTTP/1.1 303 See Other\r\n"
-            + "Location: /receipt\r\n"
-            + "Connection: close\r\n"
-            + "Content-Length: 0\r\n\r\n";
+        ScriptedHttpServer.response("303 See Other\r\nLocation: /receipt\r\nConnection: close", "");
     return Stream.of(SpringClient.values())
         .flatMap(
             client ->
