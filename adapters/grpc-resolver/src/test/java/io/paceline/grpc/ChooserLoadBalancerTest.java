@@ -291,6 +291,8 @@ class ChooserLoadBalancerTest {
         };
     assertThat(WhoService.ask(channel)).isEqualTo("a");
     assertThat(a.takenOver).hasValue(1);
+
+    nanos.addAndGet(Duration.ofHours(1).toNanos()); // the chooser forgets the error
     instance("b");
     awaitAnswers("a", "b");
   }
