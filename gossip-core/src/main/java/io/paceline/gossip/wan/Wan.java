@@ -41,7 +41,8 @@ public interface Wan {
   /**
    * Whether the start is over: the node has joined its pool, knows the linked datacenters, and has
    * the services of {@link WanConfig#imports}. Datacenters that do not respond delay it by 20
-   * seconds at most. Once true, it stays true.
+   * seconds at most. Once that is so, it stays true. It is also true while the node cannot find its
+   * pool, because it then has nothing to wait for.
    */
   boolean isReady();
 

@@ -2,7 +2,6 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.access.Right;
@@ -65,19 +64,13 @@ public final class MetricsApi {
     return readiness().status() == 200;
   }
 
-  /** Such a member hears of no linked datacenter, but it can still answer for Consul. */
-  private boolean hasMissedItsCluster() {
-    Freshness gossip = node.catalog().snapshot().sourceFreshness();
-    return gossip.isUnknown() && !Cause.LOADING.explains(gossip);
-  }
-
   /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
     if (loadingPods.getAsBoolean()) {
       return HttpReply.text(503, "waiting for the list of this node's pods from the API server\n");
     }
     Freshness freshness = catalog.snapshot().sourceFreshness();
-    if (!freshness.isUnknown() && !node.wan().isReady() && !hasMissedItsCluster()) {
+    if (!freshness.isUnknown() && !node.wan().isReady()) {
       return HttpReply.text(
           503,
           "waiting for the first data from the local cluster and from its linked datacenters\n");

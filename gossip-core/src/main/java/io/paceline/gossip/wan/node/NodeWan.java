@@ -261,7 +261,13 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     if (!ready && isJoined()) {
       ready = !isLoading(freshness) && config.imports().stream().noneMatch(this::isPending);
     }
-    return ready;
+    return ready || hasMissedItsCluster();
+  }
+
+  /** Such a member hears of no linked datacenter, so it has nothing to wait for. */
+  private boolean hasMissedItsCluster() {
+    Freshness pool = events.state().catalog().freshness();
+    return pool.isUnknown() && !isLoading(pool);
   }
 
   @Override
