@@ -45,14 +45,14 @@ class HttpOptionsTest {
     try (HttpServer server =
         HttpServer.start(
             LOOPBACK,
-            call -> CompletableFuture.completedStage(HttpReply.text(200, call.path())),
+            call -> CompletableFuture.completedStage(HttpReply.text(200, "[]")),
             tls(issued.certificate(), issued.key()),
             new Faults(HttpServer.class))) {
       URI uri = URI.create("https://127.0.0.1:" + server.address().getPort() + "/v1/x");
       HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
       connection.setSSLSocketFactory(PemTls.client(ca.file()).context().getSocketFactory());
       assertThat(new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .isEqualTo("/v1/x");
+          .isEqualTo("[]");
       String address = "https://127.0.0.1:" + server.address().getPort();
       List<String> command = List.of("members", "--json", "--http-addr", address);
       assertThat(PacelineCommand.run(with(command, "--http-ca-file", ca.file().toString())))
