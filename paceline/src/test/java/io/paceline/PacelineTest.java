@@ -61,7 +61,8 @@ class PacelineTest {
               .mdns("192.0.2.77")
               .mdnsBrowse("_ipp._tcp")
               .prepare()) {
-        assertThat(b.catalog().lookup("ipp").freshness().reason()).contains("imports of b");
+        assertThat(b.catalog().lookup("ipp").freshness().reason())
+            .contains("b cannot read the source");
         b.activate();
         b.node().setTags(Map.of("role", "browser")).join();
         eventually(

@@ -372,7 +372,10 @@ class KubernetesPodsTest {
       others.add(this);
       api.createNode(name);
       start();
-      startAgent();
+      // It serves before it joins, so that no stand-in is left over from its first start.
+      startAgent(List.of());
+      await(agentPods::hasServed);
+      agent.join(seeds()).join();
       await(() -> shows(first));
     }
 
@@ -382,15 +385,20 @@ class KubernetesPodsTest {
       return pod;
     }
 
+    private List<String> seeds() {
+      return List.of("127.0.0.1:" + member.address().getPort());
+    }
+
     void startAgent() throws IOException {
+      startAgent(seeds());
+    }
+
+    private void startAgent(List<String> seeds) throws IOException {
       URI server = URI.create("https://127.0.0.1:" + path.port() + "/");
       PodsConfig config =
           new PodsConfig(name, server, directory, List.of("default:web"), Optional.empty());
       agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
-      String seed = "127.0.0.1:" + member.address().getPort();
-      agent =
-          GossipNode.bind(
-              GossipConfig.local(name).bind("127.0.0.1", 0).seeds(List.of(seed)).build());
+      agent = GossipNode.bind(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).build());
       agentPods.registerIn(agent);
       agent.startGossip();
     }
@@ -446,6 +454,8 @@ class KubernetesPodsTest {
     await(() -> only().health() == HealthStatus.CRITICAL);
 
     other.agentPods.handOver();
+    await(() -> onlyOwnerIs(node));
+    assertThat(only().checks()).anyMatch(CheckReport::isMaintenance);
     other.killAgent();
     other.startAgent();
 
