@@ -31,6 +31,7 @@ module io.paceline.catalog {
       io.paceline.grpc,
       io.paceline.http,
       io.paceline.sidecar,
+      io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
   exports io.paceline.catalog.local to
@@ -61,6 +62,7 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
+      io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
   exports io.paceline.collect to

@@ -2,7 +2,7 @@ package io.paceline.consul.simulation;
 
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.model.VirtualDriver;
-import io.paceline.consul.simulation.Faults.Kind;
+import io.paceline.consul.simulation.ConsulFaults.Kind;
 import io.paceline.consul.simulation.Guarantees.Guarantee;
 import java.time.Duration;
 import java.util.List;

@@ -17,14 +17,14 @@ final class Endpoint {
   final Optional<Host> owner;
 
   /** Ongoing while the endpoint takes no calls, for whatever reason. */
-  final Outage dead;
+  final ConsulOutage dead;
 
   Endpoint(VirtualTime time, String service, String id, int port, Optional<Host> owner) {
     this.service = service;
     this.id = id;
     this.port = port;
     this.owner = owner;
-    this.dead = new Outage(time);
+    this.dead = new ConsulOutage(time);
     dead.touch();
   }
 

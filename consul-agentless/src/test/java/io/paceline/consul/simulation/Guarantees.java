@@ -102,9 +102,9 @@ final class Guarantees {
   }
 
   private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
-    Stream<Outage> ofOwner =
+    Stream<ConsulOutage> ofOwner =
         endpoint.owner.stream().flatMap(owner -> Stream.of(owner.paused, owner.cutFromPeers));
-    Stream<Outage> ofPath =
+    Stream<ConsulOutage> ofPath =
         isGossiped(endpoint)
             ? Stream.empty()
             : Stream.concat(

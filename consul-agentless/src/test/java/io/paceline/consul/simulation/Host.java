@@ -40,10 +40,10 @@ final class Host {
   }
 
   final String name;
-  final Outage down;
-  final Outage paused;
-  final Outage cutFromPeers;
-  final Outage cutFromConsul;
+  final ConsulOutage down;
+  final ConsulOutage paused;
+  final ConsulOutage cutFromPeers;
+  final ConsulOutage cutFromConsul;
 
   private final World world;
   private final Optional<VirtualNode> node;
@@ -56,10 +56,10 @@ final class Host {
     this.world = world;
     this.name = name;
     this.node = world.gossip.map(simulation -> simulation.addNode(name));
-    this.down = new Outage(world.time);
-    this.paused = new Outage(world.time);
-    this.cutFromPeers = new Outage(world.time);
-    this.cutFromConsul = new Outage(world.time);
+    this.down = new ConsulOutage(world.time);
+    this.paused = new ConsulOutage(world.time);
+    this.cutFromPeers = new ConsulOutage(world.time);
+    this.cutFromConsul = new ConsulOutage(world.time);
     down.set(true);
     world.consul.setToken(name, RULES.formatted(name));
   }

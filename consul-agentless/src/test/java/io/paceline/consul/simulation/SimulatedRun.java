@@ -21,15 +21,15 @@ final class SimulatedRun {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   final World world;
-  final Faults faults;
+  final ConsulFaults faults;
   final Guarantees guarantees;
-  private final Workload workload;
+  private final ConsulWorkload workload;
   private @Nullable String loggedError;
 
   SimulatedRun(long seed, Bug bug) {
     world = new World(seed, bug);
-    workload = new Workload(world);
-    faults = new Faults(world, workload);
+    workload = new ConsulWorkload(world);
+    faults = new ConsulFaults(world, workload);
     guarantees = new Guarantees(world);
   }
 
@@ -65,7 +65,7 @@ final class SimulatedRun {
     world.time.runFor(FAULTY);
     world.time.runUntil(
         () -> !faults.isAnyActive() && world.consul.leader().isPresent(),
-        Faults.LONGEST.multipliedBy(2));
+        ConsulFaults.LONGEST.multipliedBy(2));
 
     world.note("all faults have ended");
     world.time.runFor(RECOVERY);

@@ -35,13 +35,13 @@ final class World {
   final List<Endpoint> endpoints = new ArrayList<>();
 
   /** Ongoing while the servers have no leader. */
-  final Outage consulDown = new Outage(time);
+  final ConsulOutage consulDown = new ConsulOutage(time);
 
   /** Touched when the servers lose their data, or go back to a backup. */
-  final Outage dataLoss = new Outage(time);
+  final ConsulOutage dataLoss = new ConsulOutage(time);
 
   /** Touched whenever a single server fails or returns. */
-  final Outage serverFault = new Outage(time);
+  final ConsulOutage serverFault = new ConsulOutage(time);
 
   private final List<String> history = new ArrayList<>();
 

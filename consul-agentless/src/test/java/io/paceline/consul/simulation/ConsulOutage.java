@@ -4,12 +4,12 @@ import io.paceline.testing.VirtualTime;
 import java.time.Duration;
 
 /** Records when one part of the world was broken. The checker takes its excuses only from these. */
-final class Outage {
+final class ConsulOutage {
   private final VirtualTime time;
   private boolean ongoing;
   private long changedAt = Long.MIN_VALUE / 2;
 
-  Outage(VirtualTime time) {
+  ConsulOutage(VirtualTime time) {
     this.time = time;
   }
 
@@ -35,7 +35,7 @@ final class Outage {
   }
 
   /** Returns whether it last began or ended at least the given time before the other one did. */
-  boolean precedes(Outage other, Duration margin) {
+  boolean precedes(ConsulOutage other, Duration margin) {
     return other.changedAt - changedAt >= margin.toNanos();
   }
 

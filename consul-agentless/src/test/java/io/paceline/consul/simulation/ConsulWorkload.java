@@ -10,7 +10,7 @@ import java.util.Optional;
  * What the applications do: they register instances, move them to other ports, fail, recover and
  * deregister. A few instances belong to one of Consul's own agents.
  */
-final class Workload {
+final class ConsulWorkload {
   private static final String AGENT_NODE = "consul-client";
 
   /** How often Consul's agent repairs its node. A real one is faster after an outage. */
@@ -20,7 +20,7 @@ final class Workload {
   private final Map<String, Endpoint> ofAgent = new LinkedHashMap<>();
   private int nextPort = 1000;
 
-  Workload(World world) {
+  ConsulWorkload(World world) {
     this.world = world;
     world.every(AGENT_SYNC, this::syncAgent);
   }

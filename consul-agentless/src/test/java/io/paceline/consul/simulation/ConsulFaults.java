@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Injects random faults. Each lasts for a random time, so several of them overlap. */
-final class Faults {
+final class ConsulFaults {
   enum Kind {
     SERVER_KILLED,
     LEADER_KILLED,
@@ -38,7 +38,7 @@ final class Faults {
   static final Duration LONGEST = Duration.ofSeconds(80);
 
   private final World world;
-  private final Workload workload;
+  private final ConsulWorkload workload;
 
   /** The fault of each part that is broken now. A part has one fault at a time. */
   private final Map<String, Kind> active = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ final class Faults {
   private ConsulModel.Backup backup;
   private boolean hostLost;
 
-  Faults(World world, Workload workload) {
+  ConsulFaults(World world, ConsulWorkload workload) {
     this.world = world;
     this.workload = workload;
     this.backup = world.consul.backup();
