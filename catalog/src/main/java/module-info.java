@@ -87,10 +87,11 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.tls;
   exports io.paceline.hash to
-      io.paceline.sidecar,
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.kubernetes,
+      io.paceline.sidecar;
   exports io.paceline.memory to
       io.paceline.dns,
       io.paceline.gossip,

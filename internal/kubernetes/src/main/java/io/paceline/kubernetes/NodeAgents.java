@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.hash.RendezvousRank;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class NodeAgents {
     return away.stream()
         .map(Agent::node)
         .distinct()
-        .filter(other -> responsibleFor(other).filter(a -> a.node.equals(node)).isPresent())
+        .filter(other -> isStandIn(node, other))
         .toList();
   }
 
@@ -101,17 +101,11 @@ final class NodeAgents {
 
   private Optional<Agent> responsibleFor(String node) {
     return Optional.ofNullable(serving.get(node))
-        .or(
-            () ->
-                serving.values().stream()
-                    .max(
-                        Comparator.comparingLong((Agent agent) -> weight(agent.node, node))
-                            .thenComparing(Agent::node)));
+        .or(() -> serving.values().stream().filter(a -> isStandIn(a.node, node)).findAny());
   }
 
-  /** Mixes two hash codes with a step of SplitMix64. */
-  private static long weight(String standIn, String node) {
-    long z = (((long) standIn.hashCode() << 32) + node.hashCode()) * 0x9e3779b97f4a7c15L;
-    return (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
+  private boolean isStandIn(String candidate, String node) {
+    return serving.containsKey(candidate)
+        && RendezvousRank.isAmongFirst(1, candidate, node, serving.keySet());
   }
 }
