@@ -115,7 +115,7 @@ public abstract class TxtAttributes {
    */
   abstract Bytes data();
 
-  /** Returns the attributes in record order. Each call decodes them anew. */
+  /** Returns the attributes in record order. Each call decodes them again. */
   public List<Attribute> entries() {
     return strings().stream().map(TxtAttributes::attribute).toList();
   }

@@ -22,7 +22,7 @@ final class InstanceLoad {
    * that answers quickly with nonsense is not rewarded.
    *
    * An instance that is avoided gets no calls that could clear it. But its samples age, until they
-   * no longer rule out chance. Then it gets its turn again, and that call decides anew.
+   * no longer rule out chance. Then it gets its turn again, and that call is a new sample.
    *
    * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */

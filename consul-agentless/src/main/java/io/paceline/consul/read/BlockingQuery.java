@@ -85,7 +85,7 @@ final class BlockingQuery {
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
 
-  /** Creates a query that asks for the wait anew before each blocking request. */
+  /** Creates a query that asks for the current wait before each blocking request. */
   BlockingQuery(
       List<String> path,
       ConsulCatalogConfig reads,

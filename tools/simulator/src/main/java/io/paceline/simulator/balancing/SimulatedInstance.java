@@ -66,7 +66,7 @@ final class SimulatedInstance {
       return new Reply(503, now);
     }
     if (start >= deadline) {
-      return new Reply(NO_RESPONSE, deadline); // the instance skips a call that nobody waits for
+      return new Reply(NO_RESPONSE, deadline); // skipped, because the caller has given up
     }
     double end = start + request.work() * slowness(active);
     if (areAllBusy) {
