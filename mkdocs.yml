@@ -24,6 +24,7 @@ nav:
   - Contributing:
       - repository/CONTRIBUTING.md
       - ARCHITECTURE.md
+      - specification.md
       - testing.md
       - repository/tools/README.md
       - adr/README.md

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ class FreshnessTest {
   }
 
   @Test
+  @Promise("F1")
   void a_service_is_absent_only_in_a_current_catalog() {
     assertThat(catalog.lookup("web").isAbsent()).isTrue();
     for (Freshness notCurrent : List.of(STARTING, CUT_OFF)) {
@@ -48,6 +50,7 @@ class FreshnessTest {
   }
 
   @Test
+  @Promise("F1")
   void two_sources_are_as_fresh_as_the_worse_one() {
     assertThat(Freshness.CURRENT.and(CUT_OFF)).isEqualTo(CUT_OFF);
     assertThat(CUT_OFF.and(Freshness.CURRENT)).isEqualTo(CUT_OFF);
@@ -112,6 +115,7 @@ class FreshnessTest {
   }
 
   @Test
+  @Promise("F1")
   void a_chooser_keeps_its_instances_until_the_service_is_known_to_be_absent() {
     source.put("w1", 80);
     ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();

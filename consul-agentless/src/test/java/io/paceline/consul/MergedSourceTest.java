@@ -127,7 +127,7 @@ final class MergedSourceTest {
   }
 
   @Test
-  @Promise("C1")
+  @Promise({"C1", "A1"})
   void service_of_consul_has_no_instance_from_gossip_unless_it_is_shared() {
     server.put("db", 80);
     server.put("web", 80);
@@ -138,7 +138,7 @@ final class MergedSourceTest {
   }
 
   @Test
-  @Promise("C1")
+  @Promise({"C1", "A1"})
   void service_whose_last_instance_left_consul_is_not_taken_over() {
     server.put("db", 80);
     merge(Set.of());
@@ -151,7 +151,7 @@ final class MergedSourceTest {
   }
 
   @Test
-  @Promise("C2")
+  @Promise({"C2", "A1"})
   void nothing_but_shared_services_is_taken_from_gossip_before_consul_was_ever_read() {
     server.fault(Fault.FAILING);
     server.put("db", 80);
@@ -188,7 +188,7 @@ final class MergedSourceTest {
   }
 
   @Test
-  @Promise("C1")
+  @Promise({"C1", "A1"})
   void service_of_consul_does_not_fail_over_unless_it_is_shared() {
     server.put("db", 80);
     server.put("shared", 80);

@@ -9,6 +9,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +61,7 @@ final class NodeDrainTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Promise("S3")
   void a_drain_waits_for_the_listeners_of_peers_and_of_the_owner(boolean atOwner)
       throws IOException {
     GossipNode owner = start(config("owner"));
@@ -102,6 +104,7 @@ final class NodeDrainTest {
   }
 
   @Test
+  @Promise("S3")
   void close_drains_before_it_leaves() throws IOException {
     GossipNode owner = start(config("owner").leaveTimeout(MINUTE));
     GossipNode peer = peerOf(owner);

@@ -18,6 +18,7 @@ import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ class SelectorTest {
   // Health.
 
   @Test
+  @Promise("B1")
   void critical_instances_get_nothing_and_warning_ones_their_warning_weight() {
     ServiceEntry warning =
         on(
@@ -76,6 +78,7 @@ class SelectorTest {
   }
 
   @Test
+  @Promise("B1")
   void suspects_are_never_ejected_below_half_of_a_service() {
     for (int instances = 1; instances <= 8; instances++) {
       for (int suspects = 0; suspects <= instances; suspects++) {
@@ -106,6 +109,7 @@ class SelectorTest {
   // Drain.
 
   @Test
+  @Promise("B1")
   void a_draining_instance_gets_no_new_work() {
     assertThat(nodes(select(on("a"), draining("b", NOW + 1_000)))).containsExactly("a");
     assertThat(nodes(select(on("a"), draining("b", NOW - 1_000)))).containsExactly("a");

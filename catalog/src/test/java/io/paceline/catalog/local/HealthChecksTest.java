@@ -11,6 +11,7 @@ import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,6 +253,7 @@ class HealthChecksTest {
   // Time-outs.
 
   @Test
+  @Promise("R7")
   void a_result_expires_during_a_long_pause_and_not_during_a_short_one() {
     run("web", passingFirst(callback).toBuilder().failuresBeforeCritical(3).build());
     timer.pass(INTERVAL);

@@ -22,6 +22,7 @@ import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -157,6 +158,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("S5")
   void a_crash_is_critical_at_once_despite_the_threshold_and_the_restart_passes_soon() {
     registerPassing(http().failuresBeforeCritical(3));
 
@@ -170,6 +172,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("S5")
   void the_threshold_applies_if_the_target_responds_after_a_lost_connection() {
     registerPassing(http().failuresBeforeCritical(3));
 
@@ -443,6 +446,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R6")
   void what_cannot_be_stored_is_not_published_and_its_checks_do_not_run() {
     owner.full = true;
     assertThatThrownBy(() -> register("web", ttl("a"))).hasCauseInstanceOf(IOException.class);
@@ -472,6 +476,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R6")
   void a_full_disk_hides_no_result_and_gets_it_later() {
     register("web", ttl("a"));
     owner.full = true;
@@ -485,6 +490,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R6")
   void a_reservation_is_held_while_the_change_is_stored_and_released_if_that_fails() {
     owner.written = new CompletableFuture<>();
     CompletableFuture<Void> change =
@@ -553,6 +559,7 @@ class LocalRegistryTest {
   // Restarts.
 
   @Test
+  @Promise("R7")
   void a_restart_within_the_ttl_leaves_no_gap_and_keeps_the_deadline() {
     register("web", ttl("a"));
     for (int i = 0; i < 20; i++) {
@@ -568,6 +575,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R7")
   void a_ttl_that_expired_during_the_downtime_is_never_published_as_passing() {
     registerPassing(ttl("a"));
     restartAfter(TTL);
@@ -615,6 +623,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R7")
   void frequent_reports_cost_about_one_write_in_a_tenth_of_the_ttl() {
     registerPassing(ttl("a"));
     int writes = owner.writes;
@@ -780,6 +789,7 @@ class LocalRegistryTest {
 
   @ParameterizedTest
   @CsvSource({"HTTP, one, db", "HTTP, two, web", "FILE, '', web", "JAVA, '', web"})
+  @Promise("R8")
   void nothing_survives_when_an_id_gets_another_service_name_or_origin(
       Origin.Kind kind, String name, String service) {
     occupyX(new Origin(Origin.Kind.HTTP, "one"));
@@ -800,6 +810,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R8")
   void the_same_origin_continues_its_registration_after_a_restart() {
     Origin origin = new Origin(Origin.Kind.HTTP, "one");
     occupyX(origin);
@@ -863,6 +874,7 @@ class LocalRegistryTest {
   }
 
   @Test
+  @Promise("R8")
   void only_the_registry_marks_an_instance_for_other_members() {
     done(new OriginRegistry(registry, Origin.Kind.MDNS).register(instanceX("web")));
     done(registry.update("x", old -> old.toBuilder().meta(Map.of()).build()));

@@ -20,6 +20,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -174,6 +175,7 @@ class ServiceChooserTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CONNECT_FAILURE", "NO_RESPONSE"})
+  @Promise("B3")
   void a_failure_ejects_one_of_two_instances_for_this_caller_only(CallOutcome failure) {
     ServiceChooser chooser = chooserOf("a", "b");
     ServiceChooser other = chooser().build();
@@ -183,6 +185,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B3")
   void while_all_instances_are_ejected_all_are_used_and_one_success_returns_all() {
     ServiceChooser chooser = chooserOf("a", "b");
     call(chooser, "a", CONNECT_FAILURE);
@@ -216,6 +219,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B3")
   void an_ejection_doubles_up_to_a_minute_until_a_call_succeeds() {
     ServiceChooser chooser = chooserOf("a", "b");
     for (int seconds : new int[] {5, 10, 20, 40, 60, 60}) {
@@ -285,6 +289,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B3")
   void five_server_errors_in_a_row_eject_for_five_seconds_each_time() {
     ServiceChooser chooser = chooserOf("a", "b");
     assertThat(errorsUntilEjected(chooser, "b")).isEqualTo(5);
@@ -294,6 +299,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B3")
   void it_takes_more_errors_to_eject_while_working_instances_have_runs_of_errors_too() {
     ServiceChooser chooser = chooserOf("a", "b");
     calls(chooser, "a", 3, SERVER_ERROR);
@@ -333,6 +339,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B2")
   void a_slow_instance_is_avoided_and_gets_its_share_again_after_it_has_recovered() {
     ServiceChooser chooser = chooserOf("a", "b");
     assertThat(callsToB(chooser, Duration.ofMillis(200))).isLessThan(30);
@@ -341,6 +348,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B2")
   void an_instance_that_is_a_little_slower_keeps_its_share() {
     assertThat(callsToB(chooserOf("a", "b"), Duration.ofMillis(3))).isEqualTo(500);
   }
@@ -467,12 +475,14 @@ class ServiceChooserTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise("B4")
   void only_a_call_that_was_never_sent_is_retried(CallOutcome outcome) {
     assertThat(call(chooserOf("a", "b"), "a", outcome).retry().isPresent())
         .isEqualTo(outcome == CONNECT_FAILURE);
   }
 
   @Test
+  @Promise("B4")
   void a_call_tries_each_instance_once_including_the_ejected() {
     ServiceChooser chooser = chooserOf("a", "b", "c");
     call(chooser, "c", NO_RESPONSE);
@@ -486,6 +496,7 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B4")
   void retries_are_limited_to_ten_a_second_and_a_fifth_of_the_calls() {
     ServiceChooser chooser = chooserOf("a", "b");
     int retries = 0;

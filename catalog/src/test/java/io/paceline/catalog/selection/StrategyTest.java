@@ -11,6 +11,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.eligibility.SelectionContext;
 import io.paceline.catalog.eligibility.Selector;
 import io.paceline.catalog.eligibility.Shares;
+import io.paceline.testing.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ class StrategyTest {
   }
 
   @Test
+  @Promise("B2")
   void instances_with_the_same_load_take_turns() {
     Loads busy = (index, now) -> 7;
     assertThat(choices(Strategy.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);

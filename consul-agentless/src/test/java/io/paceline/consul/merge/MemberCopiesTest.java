@@ -14,6 +14,7 @@ import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.ForwardedLookups.PreparedQueryResult;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.testing.Promise;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,7 @@ final class MemberCopiesTest {
   }
 
   @Test
+  @Promise("A2")
   void copy_turns_critical_or_drains_with_its_original_and_stays_listed() {
     Instant end = Instant.ofEpochSecond(1_000);
     ServiceView copies = view(copyAt("10.0.0.1"));
@@ -76,6 +78,7 @@ final class MemberCopiesTest {
   }
 
   @Test
+  @Promise("A2")
   void gossip_neither_heals_nor_redirects_a_copy_but_knows_that_it_is_behind() {
     ServiceEntry copy = copyAt("10.0.0.1");
     ServiceEntry critical =

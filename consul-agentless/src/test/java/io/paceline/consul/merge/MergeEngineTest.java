@@ -26,6 +26,7 @@ import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.consul.read.ReadingProcess;
 import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,7 @@ final class MergeEngineTest {
   }
 
   @Test
+  @Promise("A2")
   void member_that_cannot_find_its_cluster_still_answers_for_consul() {
     gossip.freshness(Cause.UNAVAILABLE.unknown("no seed has responded"));
     merged.retainAll(Scope.LOCAL);
@@ -116,6 +118,7 @@ final class MergeEngineTest {
   }
 
   @Test
+  @Promise("A2")
   void service_is_stale_from_five_seconds_after_a_change_until_it_is_written() {
     lookUp("api");
     gossip.put("api", 81);

@@ -68,6 +68,7 @@ final class ConsulProxyTest {
   }
 
   @Test
+  @Promise("A9")
   void write_fails_over_if_no_connection_was_made() throws IOException {
     first.close();
     assertThat(send(key("PUT")).join()).isEqualTo(200);
@@ -75,6 +76,7 @@ final class ConsulProxyTest {
   }
 
   @Test
+  @Promise("A9")
   void write_that_may_have_been_executed_is_not_repeated() {
     first.script(ScriptedServer.always(500, "leadership lost"));
     assertThat(send(key("PUT")).join()).isEqualTo(500);

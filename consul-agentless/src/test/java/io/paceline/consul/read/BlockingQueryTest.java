@@ -18,6 +18,7 @@ import io.paceline.consul.read.BlockingQuery.ConsulIndex;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.ratelimit.Backoff;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -149,6 +150,7 @@ final class BlockingQueryTest {
   }
 
   @Test
+  @Promise("A5")
   void first_result_after_a_failure_is_confirmed_by_the_leader() throws ConsulException {
     failAfter(Duration.ZERO, broken());
     ask(A);
@@ -182,6 +184,7 @@ final class BlockingQueryTest {
   }
 
   @Test
+  @Promise("A5")
   void catalog_that_has_lost_data_is_stale_until_the_owners_could_register_again()
       throws ConsulException {
     answer(index(42), ONE);
@@ -266,6 +269,7 @@ final class BlockingQueryTest {
   }
 
   @Test
+  @Promise("A5")
   void list_that_becomes_empty_at_once_is_believed_when_the_leader_says_the_same()
       throws ConsulException {
     ask(A);
@@ -283,6 +287,7 @@ final class BlockingQueryTest {
   }
 
   @Test
+  @Promise("A5")
   void older_state_of_another_server_is_not_shown_without_the_leader() throws ConsulException {
     answer(index(42), List.of(entry("web-1"), entry("web-2")));
     ask(B);
@@ -307,6 +312,7 @@ final class BlockingQueryTest {
   }
 
   @Test
+  @Promise("A5")
   void list_that_acls_have_emptied_is_no_answer() throws ConsulException {
     answer(index(1), ONE);
     assertThatThrownBy(() -> answer(headers(2, true, 0, true), List.of()))

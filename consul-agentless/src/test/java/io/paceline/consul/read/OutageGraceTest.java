@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,7 @@ class OutageGraceTest {
   }
 
   @Test
+  @Promise("A4")
   void after_a_long_outage_a_view_stays_stale_for_two_probes() {
     grace.onLeader(at(0));
     assertThat(isCurrent(39)).isFalse();

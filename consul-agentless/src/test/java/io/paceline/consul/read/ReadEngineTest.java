@@ -11,6 +11,7 @@ import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,7 @@ final class ReadEngineTest {
   }
 
   @Test
+  @Promise("A3")
   void only_the_service_in_use_is_read_and_only_once_however_many_ask() {
     reader.current("web");
     reader.current("WEB");
@@ -99,6 +101,7 @@ final class ReadEngineTest {
   }
 
   @Test
+  @Promise("A3")
   void nothing_expires_while_it_could_not_be_read_again() {
     reader.current("web");
     consul.servers().forEach(server -> server.setIsolated(true));
@@ -108,6 +111,7 @@ final class ReadEngineTest {
   }
 
   @Test
+  @Promise("A3")
   void query_for_everything_ends_with_its_last_user_and_leaves_no_gap() {
     reader.current("web");
     List<Boolean> known = new ArrayList<>();
@@ -123,6 +127,7 @@ final class ReadEngineTest {
   }
 
   @Test
+  @Promise("A3")
   void five_hundred_services_are_followed_over_few_connections_and_without_the_whole_catalog() {
     List<String> names = useServices(500);
     reader.pass(60);
@@ -262,6 +267,7 @@ final class ReadEngineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Promise("A4")
   void view_is_stale_but_kept_while_no_server_follows_a_leader(boolean frozen) {
     reader.current("web");
     consul.servers().forEach(server -> impair(server, frozen));
@@ -272,6 +278,7 @@ final class ReadEngineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Promise("A4")
   void query_leaves_a_server_that_no_longer_sends_changes(boolean frozen) {
     reader.current("web");
     reader.pass(2);

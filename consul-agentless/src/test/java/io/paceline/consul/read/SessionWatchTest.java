@@ -9,6 +9,7 @@ import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ final class SessionWatchTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "false, true"})
+  @Promise("A6")
   void instance_is_critical_while_its_node_has_no_session(boolean followAll, boolean withAcls) {
     putOfMember(consul, "a", "web");
     openSession("a", 25);

@@ -16,6 +16,7 @@ import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.hash.RendezvousRank;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -175,6 +176,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  @Promise("A8")
   void dead_peer_turns_critical_within_3_s_by_one_survivor_and_one_write() {
     assertThat(liveness("m3")).isEqualTo("passing");
     kill("m3");
@@ -196,6 +198,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  @Promise("A8")
   void member_that_registered_again_meanwhile_is_left_alone() {
     declareDead("m3");
     run(Duration.ofMillis(200)); // the reapers read the old node
@@ -265,6 +268,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  @Promise("A8")
   void node_of_a_member_that_no_reaper_ever_knew_is_marked_and_removed() {
     freeze("m3");
     restartReapersWithout("m3");
@@ -328,6 +332,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  @Promise("A8")
   void whole_cluster_lists_the_nodes_less_than_twice_in_30_s() {
     run(Duration.ofMinutes(10));
     assertThat(requests())
@@ -336,6 +341,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  @Promise("A8")
   void mass_death_is_left_to_the_sessions() {
     for (int i = 0; i < 5; i++) {
       kill("m" + i);

@@ -100,6 +100,7 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  @Promise("A6")
   void one_service_is_registered_with_one_put_and_a_session_turns_it_passing() {
     want(service("a"));
     run(Duration.ofSeconds(2));
@@ -138,6 +139,7 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  @Promise("A7")
   void idle_registration_writes_nothing_and_keeps_its_session() {
     want(service("a"));
     run(Duration.ofSeconds(2));
@@ -261,6 +263,7 @@ final class RegistrationEngineTest {
 
   @ParameterizedTest
   @CsvSource({"403,Permission denied", "400,Invalid", "500,failed inserting service"})
+  @Promise("A7")
   void refused_service_delays_neither_the_others_nor_the_liveness(int status, String reason) {
     refuse("\"bad\"", status, reason);
     want(service("bad"), checked("a", "c", HealthStatus.PASSING), service("b"));
@@ -411,6 +414,7 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  @Promise("A7")
   void externally_removed_or_changed_service_is_repaired() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
@@ -664,6 +668,7 @@ final class RegistrationEngineTest {
 
   @Test
   @Tag("older-server")
+  @Promise("A6")
   void on_an_older_server_the_node_never_passes_without_its_session() {
     driver.answer =
         response -> {

@@ -16,6 +16,7 @@ import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.WireBuffer;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.time.Duration;
 import java.util.Arrays;
@@ -104,6 +105,7 @@ class StalenessTest {
     "printer.service.dnssd.consul, A, NXDOMAIN 0",
     "n1.node.paris.dnssd.consul, A, NXDOMAIN 0"
   })
+  @Promise("F1")
   void only_a_current_catalog_denies_a_name(String name, String type, String denial) {
     assertThat(summary(resolve(name, type))).isEqualTo(denial);
     catalog.freshness(UNKNOWN);

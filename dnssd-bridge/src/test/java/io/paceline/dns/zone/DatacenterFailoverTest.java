@@ -12,6 +12,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,6 +56,7 @@ class DatacenterFailoverTest {
   }
 
   @Test
+  @Promise("X9")
   void priority_is_the_position_in_the_failover_order() {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).put("dc3", web(PASSING));
     assertThat(srv("web.service")).containsExactly("1 1 80 n.node.dc1.consul.");

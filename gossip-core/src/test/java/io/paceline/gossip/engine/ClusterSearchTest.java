@@ -7,6 +7,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.engine.PreviousRun.Kind;
 import io.paceline.gossip.engine.PreviousRun.Peer;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,6 +79,7 @@ class ClusterSearchTest {
     "MEMBER, silent, true",
     "LEFT, unresolved, true",
   })
+  @Promise("F3")
   void a_node_that_is_alone_becomes_the_cluster_only_with_evidence(
       Kind previous, String seeds, boolean isCluster) {
     DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
@@ -89,6 +91,7 @@ class ClusterSearchTest {
   }
 
   @Test
+  @Promise("F3")
   void a_node_is_the_cluster_when_the_hosts_of_all_former_peers_refuse_connections() {
     DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(100)), "silent");
     a.pass(Duration.ofMinutes(1)); // its network comes up late
@@ -98,6 +101,7 @@ class ClusterSearchTest {
   }
 
   @Test
+  @Promise("F3")
   void one_silent_former_peer_keeps_a_seed_unknown_until_the_command_that_the_reason_names() {
     DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(2)), "local refusing");
     a.refuses(formerPeers(2).get(0).address());

@@ -37,6 +37,7 @@ class NameConflictTest {
   }
 
   @Test
+  @Promise("M11")
   void of_two_processes_the_one_that_was_started_first_keeps_the_name() {
     Node first = net.startAt("one", "n");
     net.run(5);
@@ -62,6 +63,7 @@ class NameConflictTest {
   }
 
   @Test
+  @Promise("M11")
   void of_two_processes_that_start_together_the_one_with_the_lower_address_keeps_the_name() {
     Node lower = net.startAt("one", "n", "two");
     Node higher = net.startAt("two", "n", "one");
@@ -69,7 +71,7 @@ class NameConflictTest {
   }
 
   @Test
-  @Promise("G9")
+  @Promise({"G9", "M11"})
   void the_process_that_the_other_members_know_keeps_the_name() {
     Node a = net.start("a");
     Node b = net.start("b", "a");
@@ -155,6 +157,7 @@ class NameConflictTest {
 
   @ParameterizedTest
   @CsvSource({"n, N", "N, n", "Nn, nN"})
+  @Promise("M11")
   void a_member_keeps_its_name_against_another_case_and_no_peer_admits_that(
       String name, String spelling) {
     Node a = net.start("a");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,7 @@ class RestartingPeersTest {
 
   @ParameterizedTest
   @CsvSource({"30, 30", "999999999, 60"})
+  @Promise("S4")
   void member_is_suspected_only_after_its_grace_period_of_a_minute_at_most(String tag, int grace) {
     stopWith(tag);
 
@@ -39,6 +41,7 @@ class RestartingPeersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"c", "another-host"})
+  @Promise("S4")
   void return_of_the_member_ends_its_grace_period(String host) {
     stopWith("60");
     net.run(15);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.gossip.engine.DialingEngine.Dial;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,6 +285,7 @@ class SeedJoinerTest {
   }
 
   @Test
+  @Promise("M12")
   void a_host_name_that_still_lists_the_address_is_trusted_after_dns_caches_expire() {
     DialingEngine a = lost("seed");
     a.appears("successor", SEED, "others");

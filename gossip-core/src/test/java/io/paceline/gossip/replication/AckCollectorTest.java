@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,7 @@ final class AckCollectorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Promise("S3")
   void every_member_shows_the_change_when_the_wait_ends_despite_loss(long seed) {
     cluster = new VirtualCatalogs(seed);
     Node owner = ownerAmong(40);
@@ -69,6 +71,7 @@ final class AckCollectorTest {
   }
 
   @Test
+  @Promise("S3")
   void a_silent_member_is_waited_for_until_it_is_suspect() {
     Node owner = ownerAmong(3);
     cluster.kill(cluster.node("n3"));

@@ -180,7 +180,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  @Promise("L8")
+  @Promise({"L8", "F5"})
   void only_the_services_of_a_rejected_log_are_stale_while_its_owner_is_up() {
     cluster.startMany(1);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));

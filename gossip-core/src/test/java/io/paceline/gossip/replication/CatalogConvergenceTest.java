@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.time.Duration;
@@ -35,6 +36,7 @@ class CatalogConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Promise("R4")
   void replicas_converge_on_a_lossy_network(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.3;
@@ -88,6 +90,7 @@ class CatalogConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Promise("R2")
   void purging_tombstones_resurrects_no_record(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.2;

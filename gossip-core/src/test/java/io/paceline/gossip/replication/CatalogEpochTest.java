@@ -7,6 +7,7 @@ import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -44,6 +45,7 @@ class CatalogEpochTest {
   }
 
   @Test
+  @Promise("R3")
   void a_restart_without_a_data_directory_exceeds_the_epoch_known_to_peers() {
     cluster.startMany(4);
     cluster.node("n1").register("web", "old");
@@ -71,6 +73,7 @@ class CatalogEpochTest {
   }
 
   @Test
+  @Promise("R3")
   void a_restart_overrides_the_old_epoch_even_if_no_peer_responds_in_time() {
     cluster.startMany(3);
     for (int i = 0; i < 5; i++) {
@@ -104,6 +107,7 @@ class CatalogEpochTest {
   }
 
   @Test
+  @Promise("R3")
   void unchanged_services_do_not_flap_when_their_owner_raises_its_epoch() {
     cluster.startMany(3);
     Node n1 = cluster.node("n1");

@@ -7,6 +7,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -133,6 +134,7 @@ class CatalogProtocolTest {
   }
 
   @Test
+  @Promise("R5")
   void services_of_a_suspect_stay_and_are_flagged() {
     cluster.startMany(2);
     node("n1").register("web", "w1");
@@ -176,6 +178,7 @@ class CatalogProtocolTest {
   }
 
   @Test
+  @Promise("R5")
   void the_log_of_a_dead_member_is_purged_after_the_retention_time() {
     cluster.startMany(2);
     node("n1").register("web", "w1");

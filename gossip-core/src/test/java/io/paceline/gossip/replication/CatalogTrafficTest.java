@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Extended;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ class CatalogTrafficTest {
   private final VirtualCatalogs cluster = new VirtualCatalogs(seed);
 
   @Test
+  @Promise("R4")
   void equal_replicas_exchange_a_few_hundred_bytes_at_10_and_at_10_000_services_alike() {
     long few = bytesPerExchange(1);
     long many = bytesPerExchange(1_000);

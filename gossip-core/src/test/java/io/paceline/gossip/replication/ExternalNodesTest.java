@@ -8,6 +8,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ class ExternalNodesTest {
   }
 
   @Test
+  @Promise("R5")
   void an_external_node_is_removed_with_the_member_that_registered_it() {
     node("n1").register(db("rds", "rds/db", 1));
     cluster.runFor(SETTLED);

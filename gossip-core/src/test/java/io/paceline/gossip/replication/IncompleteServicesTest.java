@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +14,7 @@ class IncompleteServicesTest {
   private final Node reader = cluster.start("reader", 0);
 
   @Test
+  @Promise("F5")
   void a_service_is_unknown_until_the_last_member_that_lists_it_is_down() {
     announce("a", 1, "IPP,,ipp");
     announce("b", 1, "ipp");

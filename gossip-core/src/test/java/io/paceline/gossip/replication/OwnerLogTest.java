@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,7 @@ class OwnerLogTest {
   }
 
   @Test
+  @Promise("R2")
   void a_replica_behind_the_floor_ignores_partial_blocks_and_is_repaired_by_the_whole_log() {
     put(owner, "a", 1);
     put(owner, "b", 1);
@@ -131,11 +133,13 @@ class OwnerLogTest {
   }
 
   @Test
+  @Promise("R1")
   void merging_is_commutative() {
     eachTriple((seed, a, b, c) -> assertThat(merged(a, b)).as(seed).isEqualTo(merged(b, a)));
   }
 
   @Test
+  @Promise("R1")
   void merging_is_associative() {
     eachTriple(
         (seed, a, b, c) -> {
@@ -146,6 +150,7 @@ class OwnerLogTest {
   }
 
   @Test
+  @Promise("R1")
   void merging_is_idempotent() {
     eachTriple(
         (seed, a, b, c) -> {
@@ -196,6 +201,7 @@ class OwnerLogTest {
   }
 
   @Test
+  @Promise("R2")
   void no_delivery_order_resurrects_a_removed_record() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);

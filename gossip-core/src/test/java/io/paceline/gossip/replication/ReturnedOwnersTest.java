@@ -6,6 +6,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,7 @@ class ReturnedOwnersTest {
   }
 
   @Test
+  @Promise("F5")
   void old_instances_are_neither_shown_nor_denied_until_the_current_log_has_arrived() {
     cluster.notifyDown("n1");
     cluster.loss = 1;

@@ -23,6 +23,7 @@ class AddressChallengesTest {
   private final TestEngine a = new TestEngine();
 
   @Test
+  @Promise("M10")
   void a_name_at_another_address_is_a_conflict_while_the_old_one_answers() {
     a.knows("b");
     a.receive(ELSEWHERE, new Alive(9, "b", ELSEWHERE, Bytes.EMPTY, Versions.SERF));
@@ -33,6 +34,7 @@ class AddressChallengesTest {
   }
 
   @Test
+  @Promise("M10")
   void a_member_restarted_elsewhere_is_accepted_once_its_old_address_fails_a_probe() {
     a.knows("b");
     a.receive(ELSEWHERE, elsewhere());
@@ -89,7 +91,7 @@ class AddressChallengesTest {
   }
 
   @Test
-  @Promise("G9")
+  @Promise({"G9", "M10"})
   void a_forged_leave_does_not_move_a_member_that_still_answers() {
     a.knows("b");
     a.receive(C, new Dead(5, "b", "b"));

@@ -73,7 +73,7 @@ class CrashReportsTest {
   }
 
   @Test
-  @Promise("G12")
+  @Promise({"G12", "S1"})
   void one_broken_watch_is_reported_but_hides_nothing_before_a_second_report() {
     breakWatch();
     end(lastToB(false), CloseReason.CONNECT_FAILED);
@@ -124,7 +124,7 @@ class CrashReportsTest {
   }
 
   @Test
-  @Promise("G12")
+  @Promise({"G12", "S1"})
   void reports_have_no_effect_and_are_not_forwarded_before_the_local_check_fails() {
     report(1, "c", "d");
     a.pass(49);
@@ -162,6 +162,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("S2")
   void slow_probes_of_peers_that_were_starting_do_not_lengthen_a_check() {
     for (int i = 0; i < RecentRoundTrips.SAMPLES; i++) {
       Ping probe = a.passUntilPing();
@@ -189,6 +190,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("S2")
   void quick_acks_of_a_minority_do_not_shorten_a_check() {
     TestEngine fresh = reportedToANewMember();
     fresh.pass(1);
@@ -209,6 +211,7 @@ class CrashReportsTest {
   }
 
   @Test
+  @Promise("S2")
   void short_round_trips_are_not_sampled() {
     report(1, "c");
     a.pass(100);

@@ -13,6 +13,7 @@ import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** How broadcasts spread (SWIM section 4.1; wire reference, section 6.6). */
@@ -29,6 +30,7 @@ class DisseminationTest {
   }
 
   @Test
+  @Promise("M7")
   void the_first_broadcast_after_an_idle_period_is_sent_immediately() {
     a.knows("b");
     a.passAcking(30_000);
@@ -39,6 +41,7 @@ class DisseminationTest {
   }
 
   @Test
+  @Promise("M7")
   void a_closely_following_broadcast_waits_half_to_one_and_a_half_intervals() {
     a.knows("b");
     a.passAcking(30_000);
@@ -91,6 +94,7 @@ class DisseminationTest {
 
   /** Its address may have been given to a member of another cluster. */
   @Test
+  @Promise("M12")
   void a_suspect_or_dead_member_receives_only_its_own_state() {
     a.knows("b", "c", "d");
     a.receive(B, new Suspect(1, "c", "b"));

@@ -30,6 +30,7 @@ class IncarnationTest {
   }
 
   @Test
+  @Promise("M2")
   void alive_needs_a_strictly_higher_incarnation() {
     a.knows("b");
     a.receive(B, withMeta(1, "new"));
@@ -64,7 +65,7 @@ class IncarnationTest {
   }
 
   @Test
-  @Promise({"G9", "G10"})
+  @Promise({"G9", "G10", "M16"})
   void a_member_that_is_pushed_to_the_last_incarnation_starts_again_from_one() {
     a.knows("b");
     a.receive(B, new Dead(0xffff_fffcL, "a", "b"));
@@ -193,7 +194,7 @@ class IncarnationTest {
   }
 
   @Test
-  @Promise("G9")
+  @Promise({"G9", "M2"})
   void a_stale_alive_does_not_resurrect_a_dead_member() {
     a.knows("b");
     a.learnsOfDeath(6, "b");

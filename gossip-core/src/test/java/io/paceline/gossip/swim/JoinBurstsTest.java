@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** A burst of joins triggers an early push/pull. */
@@ -19,6 +20,7 @@ class JoinBurstsTest {
   }
 
   @Test
+  @Promise("M8")
   void a_join_burst_triggers_an_early_push_pull() {
     a.knows("b");
     a.receive(B, alive(1, "c"));
@@ -53,6 +55,7 @@ class JoinBurstsTest {
   }
 
   @Test
+  @Promise("M8")
   void a_burst_and_an_unknown_pinger_share_one_push_pull() {
     a.knows("b", "c", "d");
     a.receive(TestEngine.address("x"), new Ping(7, "a", "x", TestEngine.address("x")));

@@ -38,6 +38,7 @@ class LargeClusterTest {
   }
 
   @Test
+  @Promise("M14")
   void a_node_that_joins_a_large_cluster_broadcasts_only_itself() {
     join(10_000);
     assertThat(engine.swim.size()).isEqualTo(10_001);
@@ -51,6 +52,7 @@ class LargeClusterTest {
   }
 
   @Test
+  @Promise("M14")
   void few_members_of_a_large_cluster_tell_a_suspect_or_dead_member_its_state() {
     join(10_000);
     engine.knows("c");
@@ -64,7 +66,7 @@ class LargeClusterTest {
   }
 
   @Test
-  @Promise("G7")
+  @Promise({"G7", "M14"})
   void a_joiner_is_pinged_unless_a_verifying_member_forwards_it() {
     join(200);
     engine.withoutKey().delegate.verifying.addAll(List.of("m1", "m3"));
@@ -111,7 +113,7 @@ class LargeClusterTest {
   }
 
   @Test
-  @Promise("L3")
+  @Promise({"L3", "M14"})
   void behind_a_firewall_only_a_sample_of_the_idle_paths_is_checked_again() {
     join(1_000);
     engine.passAcking(900_000, true, false);

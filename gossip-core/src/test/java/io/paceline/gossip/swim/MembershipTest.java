@@ -92,7 +92,7 @@ class MembershipTest {
   }
 
   @Test
-  @Promise("G9")
+  @Promise({"G9", "M2"})
   void suspected_member_refutes_by_raising_its_incarnation() {
     a.knows("b");
     a.receive(B, new Suspect(1, "a", "b"));
@@ -261,6 +261,7 @@ class MembershipTest {
   }
 
   @Test
+  @Promise("M9")
   void a_member_that_was_declared_dead_and_acks_no_ping_stays_dead() {
     a.knows("b", "c");
     a.learnsOfDeath(1, "b");

@@ -15,6 +15,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** The failure detector's round (wire reference, section 6.3), with LAN timing. */
@@ -40,6 +41,7 @@ class ProbeCycleTest {
   }
 
   @Test
+  @Promise("M1")
   void indirect_and_tcp_pings_follow_the_probe_timeout() {
     a.knows("b", "c", "d");
     Ping ping = a.passUntilPing();
@@ -91,6 +93,7 @@ class ProbeCycleTest {
   }
 
   @Test
+  @Promise("M1")
   void a_round_without_any_ack_makes_its_target_suspect_at_the_end_of_the_interval() {
     a.knows("b", "c");
     Ping ping = a.passUntilPing();

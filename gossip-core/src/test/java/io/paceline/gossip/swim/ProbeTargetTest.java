@@ -12,6 +12,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -90,6 +91,7 @@ class ProbeTargetTest {
   }
 
   @Test
+  @Promise("M3")
   void the_longest_silent_member_is_probed_and_a_ping_counts_as_contact() {
     a.knows("b", "c", "d");
     int found =
@@ -103,6 +105,7 @@ class ProbeTargetTest {
   }
 
   @Test
+  @Promise("M3")
   void one_probe_in_four_is_round_robin_so_that_frequent_pingers_are_probed_too() {
     a.knows("b", "c");
     Set<String> probed = new TreeSet<>();
@@ -145,6 +148,7 @@ class ProbeTargetTest {
   }
 
   @Test
+  @Promise("M4")
   void a_member_that_a_peer_suspects_is_probed_before_its_turn() {
     a.knows("b", "c", "d", "e", "f");
     Ping first = a.passUntilPing();

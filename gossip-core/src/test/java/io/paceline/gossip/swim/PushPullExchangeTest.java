@@ -13,6 +13,7 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,7 @@ class PushPullExchangeTest {
   }
 
   @Test
+  @Promise("M15")
   void one_incompatible_member_does_not_fail_the_push_pull() {
     PushPullNode bare =
         new PushPullNode("c", C, Bytes.EMPTY, 1, SwimState.ALIVE, new Versions(1, 5, 2, 0, 0, 0));

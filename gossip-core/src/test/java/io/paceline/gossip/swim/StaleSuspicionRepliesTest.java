@@ -11,6 +11,7 @@ import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** Lost broadcasts must not cause false failures. */
@@ -18,6 +19,7 @@ class StaleSuspicionRepliesTest {
   private final TestEngine a = new TestEngine();
 
   @Test
+  @Promise("M4")
   void the_sender_of_a_stale_suspicion_receives_the_refutation() {
     a.knows("b", "c");
     a.receive(B, alive(7, "b"));
@@ -41,6 +43,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
+  @Promise("M6")
   void a_peer_that_was_declared_dead_during_a_partition_receives_the_refutation_too() {
     a.knows("b", "c");
     a.learnsOfDeath(1, "c");
@@ -81,6 +84,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
+  @Promise("M4")
   void a_suspicion_is_resent_to_the_suspect_and_to_peers_before_it_expires() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));

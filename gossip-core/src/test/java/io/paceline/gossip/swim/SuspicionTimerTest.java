@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
 /** How long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
@@ -16,6 +17,7 @@ class SuspicionTimerTest {
   private final TestEngine a = new TestEngine();
 
   @Test
+  @Promise("M1")
   void an_unconfirmed_suspicion_lasts_for_the_maximum_timeout() {
     a.knows("b", "c", "d");
     a.receive(C, new Suspect(1, "b", "c"));
@@ -28,6 +30,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M1")
   void each_independent_confirmation_shortens_the_time() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
@@ -62,6 +65,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M1")
   void in_a_tiny_cluster_the_shortest_time_counts_from_the_start() {
     a.knows("b", "c");
     a.receive(C, new Suspect(1, "b", "c"));
@@ -79,6 +83,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M5")
   void a_member_that_receives_messages_but_no_responses_repeats_the_suspicion() {
     suspectAndMissAProbe();
     a.passAcking(40_000);
@@ -88,6 +93,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M5")
   void a_confirmed_suspicion_is_not_repeated() {
     suspectAndMissAProbe();
     a.receive(C, new Suspect(1, "b", "d"));
@@ -103,6 +109,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M5")
   void messages_cannot_prolong_a_suspicion_indefinitely() {
     suspectAndMissAProbe();
     for (int second = 0; second < 50; second++) {
@@ -125,6 +132,7 @@ class SuspicionTimerTest {
   // ---- after a cut (ADR 114) ----
 
   @Test
+  @Promise("M6")
   void a_death_without_warning_counts_after_a_second_in_which_the_member_is_told_of_it() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Dead(1, "b", "c"));
@@ -164,6 +172,7 @@ class SuspicionTimerTest {
   }
 
   @Test
+  @Promise("M6")
   void a_member_whose_probes_go_unanswered_does_not_broadcast_a_death() {
     suspectAndMissAProbe();
     a.pass(21_400);

@@ -43,7 +43,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  @Promise("L3")
+  @Promise({"L3", "M8"})
   void an_unknown_pinger_triggers_a_push_pull_with_a_known_member() {
     probedBy("x");
     a.passAcking(GRACE_MILLIS - 1);
@@ -70,7 +70,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  @Promise("L3")
+  @Promise({"L3", "M8"})
   void forged_pings_at_most_double_the_push_pulls() {
     int intervals = 20;
     for (int i = 0; i < 10 * 30 * intervals; i++) {

@@ -65,7 +65,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  @Promise("G7")
+  @Promise({"G7", "M9"})
   void a_new_name_is_pinged_immediately_and_becomes_a_member_when_it_acks() {
     a.receive(B, alive(1, "b"));
     assertThat(a.swim.size()).isEqualTo(1);
@@ -124,7 +124,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  @Promise("L2")
+  @Promise({"L2", "M9"})
   void a_name_that_never_acks_expires_without_being_listed_or_rebroadcast() {
     letIn("b");
     a.receive(B, claim("fake", NOWHERE));
@@ -268,7 +268,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  @Promise("G7")
+  @Promise({"G7", "M9"})
   void members_from_an_outgoing_push_pull_need_no_verification() {
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), state(0, 1_000));
@@ -319,7 +319,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void with_a_key_a_new_name_is_a_member_at_once() {
+  void with_a_key_a_new_name_is_a_member_once_it_has_acked() {
     TestEngine keyed = new TestEngine(SwimConfig.lan(), 1);
     keyed.receive(B, alive(1, "b"));
     assertThat(keyed.stateOf("b")).isEqualTo(SwimState.ALIVE);

@@ -14,6 +14,7 @@ import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -115,6 +116,7 @@ class ConnectionWatchTest {
   }
 
   @Test
+  @Promise("S5")
   void an_http_server_that_serves_one_connection_at_a_time_is_released() throws IOException {
     CompletableFuture<WatchEnd> watch = prober.watch(http(server.getLocalPort()), LONG);
     for (int connection = 0; connection < 2; connection++) {

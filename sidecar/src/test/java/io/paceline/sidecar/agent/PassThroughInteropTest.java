@@ -395,6 +395,7 @@ class PassThroughInteropTest {
   }
 
   @Test
+  @Promise("A9")
   void session_survives_a_restart_of_its_agent_and_ends_when_the_agent_fails() throws Exception {
     String options = "--consul " + consul.http() + " --consul-token-file " + rootFile;
     String info;

@@ -44,6 +44,7 @@ final class WanEngineTest {
   private final Peer west = gateway.linkToWest();
 
   @Test
+  @Promise("X3")
   void a_subscriber_with_a_copy_waits_for_a_request_that_was_sent_after_its_own() {
     west.update(WEB, false, encoded("web", "a"));
     Peer first = subscriber(true);
@@ -71,7 +72,7 @@ final class WanEngineTest {
   }
 
   @Test
-  @Promise("W2")
+  @Promise({"W2", "X4"})
   void a_name_that_is_not_exported_is_absent_without_a_subscription() {
     for (int i = 0; i < 20_000; i++) {
       gateway.engine.onImports(gateway.nowNanos, Map.of("local" + i, true));
@@ -84,6 +85,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("X4")
   void an_exported_service_and_the_lists_are_unknown_until_they_are_imported() {
     west.update(WEB, false, encoded("web", "a"));
     west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
@@ -111,6 +113,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("X6")
   void a_catalog_that_is_not_current_removes_nothing_and_replaces_no_copy() {
     TopicName exported = new TopicName("east", "web", "west");
     SnapshotBuilder catalog = new SnapshotBuilder();
@@ -192,6 +195,7 @@ final class WanEngineTest {
   }
 
   @Test
+  @Promise("X1")
   void the_last_user_of_a_topic_ends_its_subscription() {
     Peer member = subscriber(false);
     gateway.engine.onImports(gateway.nowNanos, Map.of("web", false));

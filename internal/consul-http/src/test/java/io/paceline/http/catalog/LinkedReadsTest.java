@@ -11,6 +11,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.http.TestAgent;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ class LinkedReadsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"health/service/web?passing", "paceline/choose/web?max=9"})
+  @Promise("X9")
   void read_for_usable_instances_fails_over_unless_it_names_a_datacenter(String path) {
     world
         .put("dc1", web(PASSING))

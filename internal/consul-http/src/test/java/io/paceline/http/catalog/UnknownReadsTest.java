@@ -10,6 +10,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.http.TestAgent;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -70,6 +71,7 @@ class UnknownReadsTest {
         "paceline/services?service=web&service=db",
         "paceline/targets?service=db"
       })
+  @Promise("F1")
   void only_a_current_catalog_denies_something(String path) {
     for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
       catalog.freshness(Freshness.CURRENT);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.offset;
 
 import io.paceline.simulator.balancing.InstanceFault.Kind;
 import io.paceline.simulator.balancing.Situation.Work;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.util.Collections;
@@ -44,6 +45,7 @@ class BalancingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {404, 429, 503})
+  @Promise("B2")
   void quick_rejections_attract_the_calls_of_least_requests_but_not_those_of_paceline(int status) {
     InstanceFault rejecting =
         new InstanceFault(Kind.REJECTING, status, 0, Double.POSITIVE_INFINITY);

@@ -3,6 +3,7 @@ package io.paceline.simulator.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Extended;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -15,6 +16,7 @@ final class WanMutationTest {
   private static final int SEEDS = 500;
 
   @Test
+  @Promise("X3")
   void nothing_returns() {
     find(
         "has returned",

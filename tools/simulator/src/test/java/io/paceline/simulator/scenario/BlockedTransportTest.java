@@ -86,6 +86,7 @@ class BlockedTransportTest {
 
   @ParameterizedTest
   @CsvSource({"UDP, 1", "UDP, 2", "UDP, 3", "TCP, 1", "TCP, 2", "TCP, 3"})
+  @Promise("M13")
   void large_services_get_from_and_to_a_member_that_only_one_protocol_reaches(
       Transport blocked, long seed) {
     Scenario scenario = cluster(3, seed).drop(blocked, "c");
@@ -133,6 +134,7 @@ class BlockedTransportTest {
   }
 
   @Test
+  @Promise("M13")
   void a_member_without_udp_refutes_a_suspicion() {
     Scenario scenario = cluster(4, 1).drop(Transport.UDP, "c").hold(MINUTE);
     for (int i = 0; i < 10; i++) {
@@ -166,7 +168,7 @@ class BlockedTransportTest {
   }
 
   @Test
-  @Promise("L3")
+  @Promise({"L3", "M13"})
   void a_healthy_cluster_checks_nothing() {
     cluster(5, 1).hold(Duration.ofMinutes(10));
     assertThat(reports.warnings).isEmpty();

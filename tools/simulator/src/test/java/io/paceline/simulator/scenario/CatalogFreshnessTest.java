@@ -17,6 +17,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -38,6 +39,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F2")
   void a_joiner_is_unknown_until_it_has_all_services() {
     List<VirtualNode> cluster = cluster(40); // the response does not fit a datagram
     VirtualNode joiner = start("joiner", "n0");
@@ -47,6 +49,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F2")
   void a_joiner_becomes_current_while_services_change_all_the_time() {
     VirtualNode busy = cluster(3).get(1);
     for (int i = 1; i < 2_000; i++) {
@@ -72,6 +75,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F2")
   void members_that_start_together_complete_each_other() {
     List<VirtualNode> all = List.of(add("a"), add("b"), add("c"));
     all.forEach(node -> start(node, "a", "b", "c"));
@@ -80,6 +84,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F3")
   void joining_through_a_member_that_has_not_found_its_cluster_proves_nothing() {
     List<VirtualNode> cluster = cluster(3);
     List<VirtualNode> late = List.of(add("a"), add("b"));
@@ -140,6 +145,7 @@ class CatalogFreshnessTest {
 
   @ParameterizedTest
   @CsvSource({"3, 1, 1", "5, 2, 1", "4, 2, 16", "6, 3, 2", "6, 3, 3", "12, 4, 9", "30, 1, 1"})
+  @Promise("F4")
   void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
       int size, int cutOff, long seed) {
     simulation = new Simulation(seed, SimulationOptions.lan());
@@ -158,6 +164,7 @@ class CatalogFreshnessTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5, 12})
+  @Promise("F4")
   void a_member_that_hears_no_peer_is_stale_long_before_it_declares_one_dead(int size) {
     List<VirtualNode> all = cluster(size);
     simulation.split(List.of(all.subList(0, 1), all.subList(1, size)));
@@ -167,6 +174,7 @@ class CatalogFreshnessTest {
   /** The cuts end at about the time at which the smaller side declares its first peer dead. */
   @ParameterizedTest
   @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
+  @Promise("M6")
   void the_majority_never_denies_its_own_services_when_a_cut_heals(
       int size, int cutOff, int seconds) {
     for (int step = 0; step < 20; step++) {
@@ -183,6 +191,7 @@ class CatalogFreshnessTest {
 
   @ParameterizedTest
   @CsvSource({"2, 1", "3, 1", "5, 2"})
+  @Promise("F4")
   void the_services_of_a_crashed_minority_or_only_peer_are_absent(int size, int crashed) {
     List<VirtualNode> all = cluster(size);
     always(all, Freshness::isCurrent);
@@ -215,6 +224,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F6")
   void the_survivors_of_a_mass_failure_accept_it_after_five_minutes() {
     List<VirtualNode> all = cluster(6);
     all.subList(2, 6).forEach(node -> node.crash(false));
@@ -236,6 +246,7 @@ class CatalogFreshnessTest {
 
   @ParameterizedTest
   @CsvSource({"3, 1", "6, 2", "40, 1"})
+  @Promise("F6")
   void the_survivors_of_a_mass_failure_accept_it_soon_if_the_hosts_refuse_connections(
       int size, int survivors) {
     List<VirtualNode> all = cluster(size);
@@ -267,6 +278,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F6")
   void a_member_that_joins_a_sole_survivor_is_stale_with_it_until_the_bootstrap() {
     List<VirtualNode> all = cluster(3);
     all.subList(1, 3).forEach(node -> node.crash(false));
@@ -281,6 +293,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
+  @Promise("F4")
   void a_process_that_was_paused_is_stale_until_it_has_caught_up() {
     VirtualNode paused = cluster(3).get(2);
     paused.pause();

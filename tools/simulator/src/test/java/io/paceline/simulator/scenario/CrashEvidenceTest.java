@@ -61,6 +61,7 @@ final class CrashEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 12})
+  @Promise("S1")
   void a_killed_member_is_hidden_at_once_and_declared_dead_only_by_the_timer(int size) {
     Scenario scenario = cluster(size).crash("b").hold(AT_ONCE);
     expectAtAll(scenario, "a");
@@ -76,6 +77,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("F5")
   void a_service_that_lost_its_last_instance_is_unknown_until_the_death_and_then_absent() {
     Scenario scenario = cluster(4).register("b", "db", 5432).converge().crash("b").hold(AT_ONCE);
     assertThat(node(scenario, "a").catalog().service("db").isUnknown()).isTrue();
@@ -104,6 +106,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("S1")
   void the_restart_of_an_agent_leaves_no_gap() {
     Scenario scenario = cluster(4);
     node(scenario, "b").command(new Command.SetTags(Map.of(CatalogProtocol.AGENT_TAG, "1")));
@@ -118,6 +121,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("S1")
   void a_refutation_restores_the_instances() {
     Scenario scenario = cluster(6).pause("b");
     node(scenario, "b").resetWatches();
@@ -211,7 +215,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
-  @Promise("G12")
+  @Promise({"G12", "S1"})
   void ten_thousand_resets_rejects_nat_timeouts_and_forged_reports_suspect_no_member() {
     Scenario scenario = cluster(10);
     Simulation simulation = scenario.simulation();

@@ -40,7 +40,7 @@ final class ForgeryTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Promise("G10")
+  @Promise({"G10", "M16"})
   void the_truth_is_back_within_a_minute_of_the_last_forgery(long seed) {
     new Run(seed).run();
   }

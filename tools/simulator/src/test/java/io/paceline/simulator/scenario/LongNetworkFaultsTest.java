@@ -9,6 +9,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.time.Duration;
@@ -47,6 +48,7 @@ class LongNetworkFaultsTest {
   }
 
   @Test
+  @Promise("M4")
   void thirty_percent_loss_causes_no_false_failure_in_ten_minutes() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Simulation simulation = cluster(seed, 6);

@@ -7,6 +7,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
+import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.time.Duration;
@@ -57,6 +58,7 @@ class ReusedAddressTest {
    */
   @ParameterizedTest
   @CsvSource({"3, 4000", "3, 20000", "3, 90000", "0, 4000", "0, 20000", "0, 90000"})
+  @Promise("M12")
   void two_clusters_stay_separate(int lost, long afterMillis) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Simulation simulation = clusters(seed);
@@ -80,6 +82,7 @@ class ReusedAddressTest {
   }
 
   @Test
+  @Promise("M12")
   void the_successor_of_a_seed_under_another_name_is_found() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Simulation simulation = clusters(seed);

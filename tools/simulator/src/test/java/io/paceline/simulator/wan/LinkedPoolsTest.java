@@ -55,7 +55,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
-  @Promise("W2")
+  @Promise({"W2", "X1"})
   void only_exported_instances_cross() {
     pool(WEST, config -> config.exports(List.of("WEB", "api-*", "tag:public")));
     pool(EAST, joining(WEST));
@@ -116,6 +116,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X2")
   void changes_are_at_most_three_seconds_late_when_a_gateway_dies() {
     link();
     requireImported("a");
@@ -139,6 +140,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X5")
   void a_cut_keeps_stale_instances_and_the_heal_brings_the_changes() {
     link();
     simulation.watch(new NoFalseFailures(simulation));
@@ -178,6 +180,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X5")
   void after_the_stale_time_only_the_names_that_a_datacenter_exported_are_unknown() {
     pool(WEST, config -> config);
     register(web("a"));
@@ -197,6 +200,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X4")
   void a_pool_that_restarts_during_a_cut_doubts_only_the_names_that_it_has_stored() {
     link();
     run(3);
@@ -273,6 +277,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("F6")
   void a_join_address_that_never_responds_is_awaited_for_ten_seconds_only() {
     String silent = federation.addPool(WEST, 2).get(0).host;
     pool(EAST, config -> config.join(List.of(silent)));
@@ -285,6 +290,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X1")
   void a_third_datacenter_carries_services_around_a_cut() {
     link();
     pool(FAR, joining(WEST));
@@ -349,6 +355,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X6")
   void a_gateway_that_has_lost_its_source_is_avoided() {
     link();
     for (WanMember gateway : members(WEST, true)) {
@@ -378,6 +385,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X6")
   void a_name_from_the_time_of_a_cut_arrives_with_the_heal_although_its_source_is_stale() {
     link();
     federation.network.cut(EAST::has, WEST::has);
@@ -392,6 +400,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X6")
   void a_service_that_alone_is_not_current_is_marked_and_not_denied() {
     link();
     changeSource(
@@ -434,6 +443,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X6")
   void gateways_at_a_limit_export_what_they_have_beyond_the_stale_time() {
     link();
     requireImported("a");
@@ -469,6 +479,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X7")
   void two_pools_with_one_name_refuse_each_other_directly_and_through_a_third() {
     link();
     Site direct = new Site("west", 41);
@@ -489,6 +500,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X7")
   void a_second_pool_cannot_take_the_name_of_one_that_is_cut_off() {
     pool(WEST, config -> config);
     register(web("a"));
@@ -512,6 +524,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X7")
   void a_pool_that_is_rebuilt_from_nothing_gets_its_name_after_the_stale_time() {
     pool(EAST, config -> config.staleTime(Duration.ofSeconds(30)));
     pool(WEST, joining(EAST));
@@ -569,6 +582,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X8")
   void removing_the_only_join_address_unlinks_a_datacenter_from_all_others() {
     link();
     pool(FAR, joining(WEST));
@@ -630,6 +644,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X8")
   void one_side_unlinks_a_datacenter_also_through_a_third_until_that_is_undone() {
     link();
     pool(FAR, joining(WEST));
@@ -721,6 +736,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X8")
   void a_goodbye_outlasts_a_rolling_restart_and_reaches_a_datacenter_that_was_cut_off() {
     Runnable repair = sayGoodbyeThatTheEastMisses();
     for (WanMember member : federation.members(WEST)) {
@@ -785,6 +801,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X2")
   void another_candidate_serves_while_the_elected_gateways_cannot_link() {
     link();
     List<WanMember> elected = members(WEST, true);
@@ -803,6 +820,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X2")
   void the_heal_of_a_whole_datacenter_adds_no_gateway() {
     link();
     Runnable repair = federation.network.cut(WEST::has, EAST::has);

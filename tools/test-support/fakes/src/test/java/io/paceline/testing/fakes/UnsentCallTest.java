@@ -9,6 +9,7 @@ import io.paceline.catalog.Transport;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ class UnsentCallTest {
   }
 
   @Test
+  @Promise("B4")
   void an_attempt_that_was_given_up_for_a_silent_host_can_no_longer_be_sent() throws Exception {
     register("a", silent.port());
     register("b", open.getLocalPort());
@@ -58,6 +60,7 @@ class UnsentCallTest {
   }
 
   @Test
+  @Promise("B5")
   void a_slow_client_keeps_its_instance_until_that_is_withdrawn() throws Exception {
     ServiceInstance a = register("a", open.getLocalPort());
     register("b", open.getLocalPort());
@@ -96,6 +99,7 @@ class UnsentCallTest {
   }
 
   @Test
+  @Promise("B4")
   void an_attempt_that_was_sent_is_never_retried() {
     register("a", 0);
     register("b", open.getLocalPort());
@@ -106,6 +110,7 @@ class UnsentCallTest {
   }
 
   @Test
+  @Promise("B5")
   void the_last_instance_keeps_its_call_and_a_later_failure_is_not_retried() throws Exception {
     register("a", silent.port());
     CallAttempt attempt = begin();
@@ -118,6 +123,7 @@ class UnsentCallTest {
   }
 
   @Test
+  @Promise("B5")
   void a_function_is_not_run_for_a_silent_host() throws Exception {
     register("a", silent.port());
     register("b", open.getLocalPort());
