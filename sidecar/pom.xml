@@ -198,7 +198,7 @@
                   </includes>
                 </filter>
                 <filter>
-                  <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB (ADR 94). -->
+                  <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB. -->
                   <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
                   <includes>
                     <include>org/bouncycastle/asn1/**</include>

@@ -21,7 +21,7 @@
   <dependencyManagement>
     <dependencies>
       <!--
-        As in our users' builds. It also pins Netty 4.1, and so the tests here run gossip-core on that: see docs/adr/0007.
+        As in our users' builds. It also pins Netty 4.1, and so the tests here run gossip-core on that: see ADR 106.
       -->
       <dependency>
         <groupId>org.springframework.boot</groupId>

@@ -14,7 +14,7 @@ import java.util.Comparator;
  *
  * <p>The same holds for the names of nodes, which are DNS labels. Instances are identified by their
  * exact ID. Gossip's messages name a member exactly, as in memberlist, but two Paceline members
- * cannot have equal names (ADR 120).
+ * cannot have equal names (rule M11).
  */
 public final class Names {
   /** The maximum length of a name in UTF-8. */

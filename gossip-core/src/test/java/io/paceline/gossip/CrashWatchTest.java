@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches on real sockets (ADR 97). */
+/** Watches on real sockets (rule S1). */
 class CrashWatchTest {
   private final LoopbackNodes nodes = new LoopbackNodes();
 

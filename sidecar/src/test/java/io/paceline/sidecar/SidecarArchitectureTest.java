@@ -56,7 +56,7 @@ final class SidecarArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("picocli..");
 
-  /** An agent must not spend time and memory on loading it (ADR 94). */
+  /** An agent must not spend time and memory on loading it. */
   @ArchTest
   static final ArchRule onlyTheTlsCommandReachesBouncyCastle =
       noClasses()

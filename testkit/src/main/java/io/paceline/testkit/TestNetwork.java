@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The network between the nodes of a cluster (ADR 105). All share one IP address, so only the
- * sender of a packet or the opener of a stream knows both ends. It drops its packets for another
- * side, and opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
+ * The network between the nodes of a cluster. All share one IP address, so only the sender of a
+ * packet or the opener of a stream knows both ends. It drops its packets for another side, and
+ * opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
  */
 final class TestNetwork implements AutoCloseable {
   private static final int MAIN_SIDE = 0;

@@ -244,7 +244,7 @@ class SpringApplicationTest {
                         "the connection was closed without a response"));
   }
 
-  /** See docs/adr/0007: the whole of this class ran on it. */
+  /** See ADR 106: the whole of this class ran on it. */
   @Test
   void the_netty_here_is_the_one_that_spring_boot_pins() {
     String pinned = SpringBootVersion.getVersion().startsWith("3.") ? "-4.1." : "-4.2.";

@@ -27,9 +27,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The only implementation of {@link ServiceCatalog} (ADR 119). It joins a {@link CatalogSource} for
- * the local datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and
- * the wait for a first answer.
+ * The only implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the local
+ * datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and the wait
+ * for a first answer.
  *
  * <p>Consul and linked datacenters send a service only on demand, and there are two kinds of
  * demand. {@link #load(String, Scope)} and the lookups request a service until it is idle. {@link

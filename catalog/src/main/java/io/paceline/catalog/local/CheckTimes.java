@@ -1,7 +1,7 @@
 package io.paceline.catalog.local;
 
 /**
- * The running times of a check in a form that survives a restart (ADR 79). A process measures them
+ * The running times of a check in a form that survives a restart (rule R7). A process measures them
  * with its monotonic clock. The wall clock only measures the time between two processes.
  *
  * @param epochMillis the wall clock when the two times were taken

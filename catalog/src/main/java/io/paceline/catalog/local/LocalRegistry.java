@@ -57,9 +57,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A change that fails to be drafted, reserved or stored has had no effect, and the reservation
- * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (ADR 61).
- * Results go the other way round: a full or slow disk must not hide that a service is critical (ADR
- * 28).
+ * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (rule R6).
+ * Results go the other way round: a full or slow disk must not hide that a service is critical
+ * (rule R6).
  */
 public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);

@@ -17,7 +17,7 @@ public interface Prober extends AutoCloseable {
   CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
 
   /**
-   * Holds an idle connection to the probe's target, to notice when its process ends (ADR 99). If
+   * Holds an idle connection to the probe's target, to notice when its process ends (rule S5). If
    * the server only closes it, another one is opened.
    *
    * @param timeout for opening a connection

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules one check until it is stopped, applies its results, and tracks how long it has been
  * critical. A result expires: unless another one arrives in time, the check is critical, whatever
- * kept it from running (ADR 79). Confined to the timer's thread; a callback runs on a worker, and a
- * probe in the prober.
+ * kept it from running (rule R7). Confined to the timer's thread; a callback runs on a worker, and
+ * a probe in the prober.
  */
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */

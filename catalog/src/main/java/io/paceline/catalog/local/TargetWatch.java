@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a check holds an idle connection to its target (ADR 99): while the target responds,
+ * Decides when a check holds an idle connection to its target (rule S5): while the target responds,
  * unless it has proved unsuitable. Confined to the timer's thread.
  */
 final class TargetWatch {

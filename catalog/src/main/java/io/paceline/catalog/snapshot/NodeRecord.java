@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 /**
  * The record of an external node itself. It keeps the node and its checks in the catalog while the
  * node has no service. It is registered, stored and replicated like an instance, but no catalog
- * shows it as one (ADR 38).
+ * shows it as one (rule R5).
  */
 public final class NodeRecord {
   private static final String SERVICE = "_node";

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a registration has reached its member (ADR 120). Only the member sets it. It stays in the
+ * How a registration has reached its member (rule R8). Only the member sets it. It stays in the
  * member's registry and data directory.
  *
  * <p>Other members must know two kinds, so an instance of those carries the meta key {@value

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
  * Supplies the services of the local datacenter to a {@code CatalogFront}. A source publishes
  * snapshots, and is told which services are in use. It has no watches, and makes no caller wait.
  *
- * <p>No method has a default, so a source that wraps another cannot forget to forward one (ADR
- * 119). Implementations are thread-safe, and no method blocks.
+ * <p>No method has a default, so a source that wraps another cannot forget to forward one.
+ * Implementations are thread-safe, and no method blocks.
  */
 public interface CatalogSource extends AutoCloseable {
   /** In place of a service's name: all services and nodes. */

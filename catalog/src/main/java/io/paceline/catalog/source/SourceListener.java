@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  *
  * @param onChange runs after a change
  * @param delivered completes when the application's listeners behind this subscriber have received
- *     the changes so far. A member acknowledges a peer's drain only then (ADR 98)
+ *     the changes so far. A member acknowledges a peer's drain only then (rule S3)
  */
 public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
   /** Returns a subscriber that an acknowledgement does not wait for. */

@@ -68,7 +68,7 @@ public final class HttpTransport implements AutoCloseable {
     this(config, IDLE_MAX);
   }
 
-  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 7)
+  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 106)
   HttpTransport(ConsulConfig config, Duration idleMax) {
     this.config = config;
     this.idleMax = idleMax;

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 
 /**
  * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
- * (ADR 125). A copy is behind for as long as its owner cannot write to Consul. Gossip only
+ * (rule A2). A copy is behind for as long as its owner cannot write to Consul. Gossip only
  * withdraws instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
  */
 final class MemberCopies {

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the gossip catalog with Consul's (ADR 125).
+ * Merges the gossip catalog with Consul's (rule A2).
  *
  * <p>{@link Ownership} says which catalog answers for a service. A member's instance of one of
  * Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em> that the

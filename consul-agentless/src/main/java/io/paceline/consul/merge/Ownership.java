@@ -4,7 +4,7 @@ import io.paceline.catalog.snapshot.Failover;
 import io.paceline.consul.read.ConsulNames;
 
 /**
- * Decides which catalog answers for a service (ADR 27). Consul's ACLs say who may register an
+ * Decides which catalog answers for a service (rule A1). Consul's ACLs say who may register an
  * instance, and gossip has none, so a name that Consul has had is Consul's alone. Thread-safe.
  *
  * @param showsGossip whether any service comes from gossip

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * The members' instances whose latest change has not reached Consul, and since when. That is usual
- * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (ADR 125).
+ * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (rule A2).
  *
  * <p>Time is a parameter. Not thread-safe.
  */

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** All nodes and the instances of all services, from one query for Consul's node dump (ADR 34). */
+/** All nodes and the instances of all services, from one query for Consul's node dump (rule A3). */
 final class AllServices implements CatalogPart {
   private final ServerGroup servers;
   private String datacenter = "";

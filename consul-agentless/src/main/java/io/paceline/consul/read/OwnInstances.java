@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The instances that this process wants on its node in Consul. They update or hide Consul's copies,
- * which are a round trip behind. They add none, because Consul's ACLs may reject it (ADR 27).
+ * which are a round trip behind. They add none, because Consul's ACLs may reject it (rule A1).
  *
  * @param address of the node
  */

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Shares a fixed number of connections among any number of queries (ADR 125).
+ * Shares a fixed number of connections among any number of queries (rule A3).
  *
  * <p>A blocking query occupies a connection, and a server accepts only 200 of them from one
  * address. So the 64 services that have changed most recently each have a <em>slot</em> for a

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a copy of the part of Consul's catalog that the clients use (ADR 77 and 125).
+ * Keeps a copy of the part of Consul's catalog that the clients use (rule A3).
  *
  * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
  * needs the lists, one query for everything replaces them. The {@link ServerMonitor} selects the

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends each of the {@link ForwardedLookups} to a server, at most once a second (ADR 78). */
+/** Sends each of the {@link ForwardedLookups} to a server, at most once a second (rule A9). */
 final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 

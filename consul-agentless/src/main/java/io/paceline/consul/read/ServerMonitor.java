@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects the server for all blocking queries of a catalog, and probes it (ADR 76). A blocking
+ * Selects the server for all blocking queries of a catalog, and probes it (rule A4). A blocking
  * query is silent both when nothing changes and when its server is frozen or cut off from the
  * leader. A probe tells the two apart. This class belongs to the driver's thread.
  */

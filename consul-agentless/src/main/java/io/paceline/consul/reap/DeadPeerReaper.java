@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A sweep finds the orphans of the second kind, with stale lists of the nodes and the sessions.
  * The process of rank r sweeps every 30 s · (r + 1)². So each one sweeps eventually, but a cluster
- * of any size sweeps less than twice in 30 s (ADR 88). The rank comes from the gossip membership. A
- * process without peers in gossip takes it from the {@link SessionQueue}, which also starts a sweep
- * as soon as a session ends.
+ * of any size sweeps less than twice in 30 s (rule A8). The rank comes from the gossip membership.
+ * A process without peers in gossip takes it from the {@link SessionQueue}, which also starts a
+ * sweep as soon as a session ends.
  */
 public final class DeadPeerReaper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);

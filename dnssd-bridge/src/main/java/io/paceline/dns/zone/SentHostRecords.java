@@ -13,7 +13,7 @@ import org.xbill.DNS.Record;
  *
  * <p>Any key may use any free name. So if instances disagree about the addresses, the name has
  * none, and their SRV records point at {@code addr} names instead: no key can redirect the clients
- * of another service (ADR 83).
+ * of another service (ADR 47).
  */
 public record SentHostRecords(List<Record> addresses) implements NameRecords {
   /** Whether a name cannot be one of the zone's own. */

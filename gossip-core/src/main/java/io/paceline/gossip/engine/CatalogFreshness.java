@@ -9,10 +9,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States the freshness of a member's catalog (ADR 69 and 70). It is derived after every input from
- * three questions: has the node found its cluster ({@link ClusterSearch}), is it cut off from it
- * ({@link IsolationDetector}), and has it caught up with its peers' logs? Until the first complete
- * catalog a negative answer means unknown; afterwards it means stale.
+ * States the freshness of a member's catalog (rules F2 and F4). It is derived after every input
+ * from three questions: has the node found its cluster ({@link ClusterSearch}), is it cut off from
+ * it ({@link IsolationDetector}), and has it caught up with its peers' logs? Until the first
+ * complete catalog a negative answer means unknown; afterwards it means stale.
  */
 public final class CatalogFreshness {
   /** An idle engine has an input every few seconds. After this gap, peers have declared it dead. */

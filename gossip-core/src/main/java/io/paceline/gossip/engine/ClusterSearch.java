@@ -3,7 +3,7 @@ package io.paceline.gossip.engine;
 import java.time.Duration;
 
 /**
- * Decides whether a node that starts is still looking for its cluster (ADR 69 and 123).
+ * Decides whether a node that starts is still looking for its cluster (rule F3).
  *
  * <p>The search ends at once when a seed leads to a peer, or half of the former peers are back.
  * Having some peer is not enough: it may have joined through this node, and be just as cut off. So

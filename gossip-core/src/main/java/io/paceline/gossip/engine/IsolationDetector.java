@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the local member is cut off from its cluster, rather than its peers dead (ADR 70
- * and 123). It sends nothing.
+ * Decides whether the local member is cut off from its cluster, rather than its peers dead (rule
+ * F4). It sends nothing.
  *
  * <p>When a peer is declared dead, it looks at the time since that peer became suspect. The member
  * is isolated if it has heard from fewer peers in that time than it has lost, or than half of its

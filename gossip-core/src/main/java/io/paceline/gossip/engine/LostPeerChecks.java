@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Gathers the evidence that ends an isolation (ADR 123). While the member seems to be cut off, it
+ * Gathers the evidence that ends an isolation (rule F6). While the member seems to be cut off, it
  * pings its lost peers in turn, over UDP and TCP. An ack shows that the cut has healed, so the
  * member reconnects. A refused connection without an ack shows that the network reaches the peer's
  * host, and that the peer has crashed.

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The peers that have announced a restart, and until when they are not probed (ADR 107). The
+ * The peers that have announced a restart, and until when they are not probed (rule S4). The
  * announcement is a tag, so the restarted process withdraws it with its first alive message.
  * Confined to the engine's thread.
  */

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Waits until the peers have acknowledged the local log (ADR 98). {@link AckResponder} is the other
- * side.
+ * Waits until the peers have acknowledged the local log (rule S3). {@link AckResponder} is the
+ * other side.
  *
  * <p>It asks in passes. A pass goes to each capable peer that has not acknowledged the newest
  * awaited version, so concurrent waits share their datagrams. Each tick compares the acks with the

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
  * by itself, since a summary is answered only where one side is ahead.
  *
- * <p>A holder of the key can forge any copy, and only the owner can tell (ADR 86). A forgery that
+ * <p>A holder of the key can forge any copy, and only the owner can tell (rule M16). A forgery that
  * is ahead spreads until the owner sees it. Any other difference that two copies cannot resolve is
  * reported to the owner. It responds with a new epoch, or with its state if the epochs are far
  * apart.

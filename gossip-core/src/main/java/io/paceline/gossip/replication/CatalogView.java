@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The visible catalog: every member that is alive or suspect as a node, the services of those whose
  * log is shown, and the external nodes that they register. The instances that have died with a
- * crashed member are omitted (ADR 97).
+ * crashed member are omitted (rule S1).
  */
 final class CatalogView {
   private final PeerTable peers;

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * The services that may have more instances than the catalog shows, because of one member. A
- * service is unknown while a member announces that its imports are incomplete (ADR 81), and stale
- * while a member has crashed but is not declared dead (ADR 97), its log is hidden after its return
+ * service is unknown while a member announces that its imports are incomplete (rule F5), and stale
+ * while a member has crashed but is not declared dead (rule S1), its log is hidden after its return
  * ({@link ReturnedOwners}) or its changes are rejected ({@link RefusedLogs}). The size limits of
  * tags and logs bound the services of one member.
  */

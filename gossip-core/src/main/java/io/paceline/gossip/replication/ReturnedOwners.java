@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members that are up again after they were dead or had left, until their kept logs are known
  * to be current. Any instance in such a log may have ended meanwhile, or may still run. So the log
- * stays hidden, and its services are stale (ADR 70).
+ * stays hidden, and its services are stale (rule F5).
  *
  * <p>A log is shown when it has reached a state that its owner has reported since the return. The
  * report of a peer with a complete catalog counts too. It confirms many logs at once after a

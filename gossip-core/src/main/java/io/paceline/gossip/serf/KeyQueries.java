@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Sends and answers the internal queries that list and change keys. Any process with a key may send
  * them: there is no further authorisation in Serf's protocol.
  *
- * <p>A recorded query must not change the keys again (ADR 87). So a change has to come from a
- * member, and must be neither older than the last change nor from before this process joined.
+ * <p>A recorded query must not change the keys again. So a change has to come from a member, and
+ * must be neither older than the last change nor from before this process joined.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";

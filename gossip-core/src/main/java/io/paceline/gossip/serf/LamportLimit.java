@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The highest Lamport time that is accepted: 2^62 plus the microseconds since 1970 (ADR 86).
+ * The highest Lamport time that is accepted: 2^62 plus the microseconds since 1970 (rule M16).
  *
  * <p>Without a limit, one forged message could wrap a clock around. A fixed limit leaves no time
  * after it, and one that depends on the local clock is not the same for a new member. This one is

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides that a member has crashed, within milliseconds (ADR 97). That needs two things:
+ * Decides that a member has crashed, within milliseconds (rule S1). That needs two things:
  *
  * <ol>
  *   <li>Two watchers report that their {@linkplain CrashWatches watch} broke, and that their pings

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches that the local member holds: idle connections to its successors on the {@link
- * WatchRing}, which the kernel closes when their process dies (ADR 97). A watch is a TCP ping whose
- * stream stays open after the ack. {@link CrashReports} decides what a broken one means.
+ * WatchRing}, which the kernel closes when their process dies (rule S1). A watch is a TCP ping
+ * whose stream stays open after the ack. {@link CrashReports} decides what a broken one means.
  */
 final class CrashWatches {
   /**

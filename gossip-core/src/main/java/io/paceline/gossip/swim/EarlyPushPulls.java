@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * happens to about one member in ten when a partition heals. There are two signs:
  *
  * <ul>
- *   <li>a member that is not known to be alive pings the local one by its name (ADR 10);
- *   <li>several members join at once, so that their broadcasts crowd each other out (ADR 14).
+ *   <li>a member that is not known to be alive pings the local one by its name (rule M8);
+ *   <li>several members join at once, so that their broadcasts crowd each other out (rule M8).
  * </ul>
  *
  * <p>A non-member can fake both. So the push/pull goes to a known member, and the pause between

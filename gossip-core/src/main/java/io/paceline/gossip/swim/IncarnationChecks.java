@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks members for their incarnation, where claims about them cannot be ordered (ADR 86).
+ * Asks members for their incarnation, where claims about them cannot be ordered (rule M16).
  *
  * <p>Only forged claims push an incarnation into the upper half of its range. At the end of the
  * range, a member starts again from 1. A claim from the other half than the known incarnation may

@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
 /**
- * An addition to SWIM that the simulator can switch off, to measure its effect (ADR 49). A real
- * node uses all of them. With only the first three, the engine follows memberlist's rules.
+ * An addition to SWIM that the simulator can switch off, to measure its effect. A real node uses
+ * all of them. With only the first three, the engine follows memberlist's rules.
  */
 public enum Mechanism {
   /** Lifeguard section IV-A: nacks, and probes that last longer while local health is degraded. */
@@ -11,28 +11,28 @@ public enum Mechanism {
   LHA_SUSPICION,
   /** Lifeguard section IV-C: a ping to a suspect carries the suspicion. */
   BUDDY_SYSTEM,
-  /** ADR 9: suspicions are resent before they expire, and stale ones get the refutation. */
+  /** Rule M4: suspicions are resent before they expire, and stale ones get the refutation. */
   SUSPICION_REMINDERS,
-  /** ADR 9: a suspect is probed out of turn. */
+  /** Rule M4: a suspect is probed out of turn. */
   EARLY_PROBES,
-  /** ADR 10: a ping from an unknown or dead member triggers a push/pull. */
+  /** Rule M8: a ping from an unknown or dead member triggers a push/pull. */
   UNKNOWN_PINGERS,
-  /** ADR 12: the first broadcast after an idle interval does not wait for a tick. */
+  /** Rule M7: the first broadcast after an idle interval does not wait for a tick. */
   IMMEDIATE_GOSSIP,
-  /** ADR 14: a burst of joins triggers a push/pull, and gossip targets rotate. */
+  /** Rule M8: a burst of joins triggers a push/pull, and gossip targets rotate. */
   JOIN_BURSTS,
-  /** ADR 15: the member that has been silent longest is probed next. */
+  /** Rule M3: the member that has been silent longest is probed next. */
   LONGEST_SILENT_FIRST,
-  /** ADR 19: peers are checked for a blocked protocol. */
+  /** Rule M13: peers are checked for a blocked protocol. */
   PATH_CHECKS,
-  /** ADR 20: a suspect or dead member receives only its own state. */
+  /** Rule M12: a suspect or dead member receives only its own state. */
   ADDRESS_REUSE_GUARD,
-  /** ADR 26: a dead member is alive again only after an ack. */
+  /** Rule M9: a dead member is alive again only after an ack. */
   VERIFIED_RETURN,
-  /** ADR 50: a member that lags behind its input repeats a suspicion instead of ending it. */
+  /** Rule M5: a member that lags behind its input repeats a suspicion instead of ending it. */
   LAG_AWARE_SUSPICION,
-  /** ADR 97: members watch each other through idle connections, and report crashes. */
+  /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
-  /** ADR 114: a death without warning waits for a refutation; an isolated member announces none. */
+  /** Rule M6: a death without warning waits for a refutation; an isolated member announces none. */
   REFUTABLE_DEATHS
 }

@@ -71,7 +71,7 @@ final class Membership {
 
   /**
    * Handles an alive message. A new member has to ack a ping even with a key, because the message
-   * may be a recording (ADR 87).
+   * may be a recording (rule M9).
    *
    * @param sender as with {@link #onSuspect}
    */
@@ -329,7 +329,7 @@ final class Membership {
    *
    * "N1" and "n1" are one name in DNS, so between two Paceline members they conflict in the same
    * way. A Serf agent would never give up its name for that reason. It is admitted beside its
-   * namesake, and the catalog decides which of them has the name in DNS (ADR 120).
+   * namesake, and the catalog decides which of them has the name in DNS (rule M11).
    */
 
   /**
@@ -380,7 +380,7 @@ final class Membership {
             known.address(),
             alive.address());
       }
-    } else { // verified like a new name, or like any return from the dead (ADR 26)
+    } else { // verified like a new name, or like any return from the dead (rule M9)
       unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
     }
   }
@@ -492,7 +492,7 @@ final class Membership {
   }
 
   /**
-   * A member that seems to be cut off keeps the verdict to itself (ADR 114). If the broadcast
+   * A member that seems to be cut off keeps the verdict to itself (rule M6). If the broadcast
    * arrived, the cut would have healed, and peers would declare a healthy member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
@@ -533,7 +533,7 @@ final class Membership {
 
   /**
    * After a partition, a peer's suspicions run on until it finds out that it was declared dead. It
-   * has to name itself, because its address may now belong to another cluster (ADR 20).
+   * has to name itself, because its address may now belong to another cluster (rule M12).
    */
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember peer = core.table.get(suspect.from());
@@ -591,7 +591,7 @@ final class Membership {
   }
 
   /**
-   * A death that comes without warning starts a short suspicion (ADR 114). When a partition heals,
+   * A death that comes without warning starts a short suspicion (rule M6). When a partition heals,
    * each side still broadcasts that the members of the other are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {

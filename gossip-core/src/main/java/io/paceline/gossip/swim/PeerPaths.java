@@ -195,7 +195,7 @@ final class PeerPaths {
   }
 
   /**
-   * Most paths of a large cluster are idle. Checking them all would cost n connections (ADR 56).
+   * Most paths of a large cluster are idle. Checking them all would cost n connections (rule M14).
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer) || core.drawsContact()) {

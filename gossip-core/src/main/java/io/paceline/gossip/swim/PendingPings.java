@@ -51,7 +51,7 @@ final class PendingPings {
 
   /**
    * A ping that the process acks only if it also advertises this address. It does not count as
-   * contact there (ADR 15).
+   * contact there (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address, Purpose.OTHER);

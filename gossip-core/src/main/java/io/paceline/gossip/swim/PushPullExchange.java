@@ -29,7 +29,7 @@ final class PushPullExchange {
 
   /**
    * A node that joins a cluster this many times larger than its own does not broadcast the members
-   * that it learns. With 10,000 of them, that would fill its packets for ten minutes (ADR 52).
+   * that it learns. With 10,000 of them, that would fill its packets for ten minutes (rule M14).
    */
   private static final int QUIET_JOIN_FACTOR = 100;
 

@@ -150,7 +150,7 @@ final class Suspicions {
 
     /**
      * The refutation may be waiting in the input of a lagging member, or may have been lost in a
-     * cut that has just healed. So the suspicion starts over (ADR 50 and 114). That ends at the
+     * cut that has just healed. So the suspicion starts over (rules M5 and M6). That ends at the
      * latest when all peers are suspect, because then no nack is due.
      */
     private void onTimeout(long nowNanos) {

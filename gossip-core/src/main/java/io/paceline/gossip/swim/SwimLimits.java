@@ -34,7 +34,7 @@ final class SwimLimits {
   /** New names per second that an unauthenticated node accepts because a peer has verified them. */
   static final int FORWARDED_MEMBERS_PER_SECOND = 16;
 
-  /** Up to this size, all members may contact the same peer at once (ADRs 52 and 56). */
+  /** Up to this size, all members may contact the same peer at once (rule M14). */
   static final int SMALL_CLUSTER_MAX = 128;
 
   /** Concurrent indirect pings on behalf of peers. */

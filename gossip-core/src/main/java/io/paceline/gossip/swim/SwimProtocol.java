@@ -236,7 +236,7 @@ public final class SwimProtocol implements SwimView {
 
   /**
    * A timer that is late by as long as a probe may take means that this process did not run
-   * (garbage collection, or a suspended machine). It does not affect local health (ADR 50).
+   * (garbage collection, or a suspended machine). It does not affect local health (rule M5).
    */
   private void countStall(long nowNanos) {
     long due = core.timers.next();

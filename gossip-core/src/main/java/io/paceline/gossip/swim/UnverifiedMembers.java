@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * thousands of members; each would be probed and gossiped to, and real failures would be noticed
  * late. So an unverified name is in no table or formula, and is neither broadcast nor shown. With
  * its first ack it becomes a member; without one it is forgotten. With a key the same keeps a
- * recorded message from bringing back a former member (ADR 87). A member that was declared dead
- * returns the same way (ADR 26).
+ * recorded message from bringing back a former member (rule M9). A member that was declared dead
+ * returns the same way (rule M9).
  *
  * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
  * stage is rate-limited, so that a non-member cannot cause more packets than it sends.
@@ -80,7 +80,7 @@ final class UnverifiedMembers {
 
   /**
    * Whether a claim needs no ping, because it comes from a peer that has admitted the member. In a
-   * large cluster, a joiner would otherwise receive thousands of pings within a second (ADR 56).
+   * large cluster, a joiner would otherwise receive thousands of pings within a second (rule M14).
    *
    * @param sender where the packet came from; null for a push/pull
    */

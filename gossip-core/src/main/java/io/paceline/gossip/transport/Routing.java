@@ -4,7 +4,7 @@ import io.paceline.gossip.message.PeerAddress;
 
 /**
  * Where a driver sends its packets and streams. The test kit replaces it to partition nodes that
- * share one IP address (ADR 105). Called on the engine's event loop, so it must not block.
+ * share one IP address. Called on the engine's event loop, so it must not block.
  */
 public interface Routing {
   /** Everything goes to the peer. */

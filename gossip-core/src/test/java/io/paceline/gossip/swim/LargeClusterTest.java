@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one member must not do because thousands of others would do it too (ADRs 52 and 56). */
+/** What one member must not do because thousands of others would do it too (rule M14). */
 class LargeClusterTest {
   private final TestEngine engine = new TestEngine();
 

@@ -129,7 +129,7 @@ class SuspicionTimerTest {
     assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
   }
 
-  // ---- after a cut (ADR 114) ----
+  // ---- after a cut (rule M6) ----
 
   @Test
   @Promise("M6")

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /**
  * Holds one idle connection to the target of a check, and replaces it when the server closes it.
  * The kernel closes the connections of a process that ends, and then no new one gets a response
- * (ADR 99). Confined to the event loop, except for {@link #start}.
+ * (rule S5). Confined to the event loop, except for {@link #start}.
  */
 final class ConnectionWatch {
   /** A server that closes several connections in a row sooner than this is not watched. */

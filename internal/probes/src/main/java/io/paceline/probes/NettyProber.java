@@ -99,7 +99,7 @@ public final class NettyProber implements Prober {
     return watchesRefused.get();
   }
 
-  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 7)
+  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 106)
   private EventLoop loop() {
     if (closed) {
       throw new IllegalStateException("the prober is closed");

@@ -143,8 +143,7 @@ public final class Agent implements AutoCloseable {
 
   /**
    * Validates the options without binding any port. Fails as {@link #start} does, and also for what
-   * a start only reports: an invalid file of services or tokens, and the dates of a certificate
-   * (ADR 93).
+   * a start only reports: an invalid file of services or tokens, and the dates of a certificate.
    */
   public static void check(AgentOptions options) throws IOException {
     Checked.of(options);

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * What has happened to the instances in the gossip catalog since this agent started. The catalog
  * itself omits the instances of a failed member, so it cannot say what is missing. This class
  * compares consecutive snapshots: an instance that vanishes together with its member is <em>lost
- * </em>, and one that vanishes while its member stays was deregistered (ADR 39). Thread-safe.
+ * </em>, and one that vanishes while its member stays was deregistered. Thread-safe.
  */
 public final class ServiceHistory {
   static final Duration RETENTION = Duration.ofHours(24);

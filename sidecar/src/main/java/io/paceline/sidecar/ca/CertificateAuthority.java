@@ -48,7 +48,7 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 /**
  * A CA that issues X.509 certificates (RFC 5280) with P-256 keys, as {@code consul tls} does.
  * Bouncy Castle encodes them and the JDK signs them, so the jar needs only Bouncy Castle's ASN.1
- * classes (ADR 94). Immutable.
+ * classes. Immutable.
  */
 public final class CertificateAuthority {
   private static final Duration LIFETIME = Duration.ofDays(3_650);

@@ -48,7 +48,7 @@ public final class PacelineCommand implements Runnable {
     if (words.isEmpty() || !words.get(0).equals("agent")) {
       return commandLine().execute(words.toArray(String[]::new));
     }
-    // The models of the other commands would delay the agent's first answer (ADR 67).
+    // The models of the other commands would delay the agent's first answer.
     AgentCommand agent = new AgentCommand();
     agent.beginPreloading();
     try {

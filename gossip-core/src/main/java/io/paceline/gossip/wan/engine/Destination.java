@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A remote datacenter, reachable or not, and the pool that has its name (ADR 73). */
+/** A remote datacenter, reachable or not, and the pool that has its name (rule X7). */
 final class Destination {
   private static final int RIVALS_MAX = 8;
 
@@ -63,7 +63,7 @@ final class Destination {
   }
 
   /**
-   * Whether it has left or was unlinked (ADR 74). It stays in the table, so that a peer that has
+   * Whether it has left or was unlinked (rule X8). It stays in the table, so that a peer that has
    * missed this learns it, and cannot bring the datacenter back. Any later contact outweighs it.
    */
   boolean hasEnded() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Fills the subscribed topics of the local datacenter with the exported part of its catalog. A
- * topic shows what local readers see, and says if that is not current (ADR 96).
+ * topic shows what local readers see, and says if that is not current (rule X6).
  */
 final class Exports {
   /*

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the local member imports from one datacenter, decoded into a catalog (ADR 72). It follows
+ * What the local member imports from one datacenter, decoded into a catalog (rule X4). It follows
  * the datacenter's directory, and subscribes to the wanted services that are listed there. So a
  * name that the datacenter does not export costs nothing, and is known to be absent.
  */

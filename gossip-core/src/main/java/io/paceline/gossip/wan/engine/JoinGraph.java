@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The datacenters that join addresses connect, in either direction and over any number of steps
- * (ADR 74). Only these belong together, whatever else a gateway has learned.
+ * (rule X8). Only these belong together, whatever else a gateway has learned.
  */
 final class JoinGraph {
   /** In place of a datacenter: a join address that has not responded, and may lead to any. */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a candidate that is not elected serves as a further gateway (ADR 75): while it can
+ * Decides when a candidate that is not elected serves as a further gateway (rule X2): while it can
  * reach a datacenter that the elected ones cannot. It finds that out by exchanging hellos.
  */
 final class Standby {

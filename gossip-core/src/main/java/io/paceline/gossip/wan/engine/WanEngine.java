@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in linking datacenters (ADR 43). It reads the gossip engine's members and
+ * One member's part in linking datacenters (rule X1). It reads the gossip engine's members and
  * catalog, and never writes to them. It is passive: inputs carry the time, and output goes to a
  * {@link WanOutbox}. One thread owns it.
  *

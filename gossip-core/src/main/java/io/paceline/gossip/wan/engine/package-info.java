@@ -1,5 +1,5 @@
 /**
- * Links between datacenters (ADR 43): gateways, routes and subscriptions to services. {@code
+ * Links between datacenters (rule X1): gateways, routes and subscriptions to services. {@code
  * WanEngine} has the overview. Like the gossip engine it has no clock, socket, thread or randomness
  * of its own, and one thread owns it.
  */

@@ -25,7 +25,7 @@ public final class WanLimits {
 
   /**
    * How long a gateway waits for its join addresses, and a member for a directory to which it has
-   * no route. Then each goes by what it has stored (ADR 123). It covers two attempts to link.
+   * no route. Then each goes by what it has stored (rule F6). It covers two attempts to link.
    */
   public static final long LINK_WAIT_NANOS = 2 * TIMEOUT_NANOS;
 

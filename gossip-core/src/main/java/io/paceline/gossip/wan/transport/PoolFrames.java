@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * Seals the messages of one stream within a pool, like datagrams. Each side first sends a random
  * challenge. Every sealed frame then carries both challenges and its number, so it is valid at one
  * position, in one direction, of one stream. A recorded packet thus authenticates no connection.
- * Nor can an update be replayed or dropped, which nothing would correct (ADR 44). Not thread-safe.
+ * Nor can an update be replayed or dropped, which nothing would correct (rule X3). Not thread-safe.
  */
 final class PoolFrames {
   private static final int TRAILER_BYTES = 3 * Long.BYTES;

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (ADR 98).
- * The response is sent when the members have acknowledged that. {@code /v1/paceline/drain} does the
- * same for all instances of this node, in one change.
+ * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (rule
+ * S3). The response is sent when the members have acknowledged that. {@code /v1/paceline/drain}
+ * does the same for all instances of this node, in one change.
  */
 final class DrainApi {
   /** systemd's default time for a stop; that of Kubernetes is shorter. */

@@ -21,7 +21,7 @@ public final class QueryIndexes {
 
   /**
    * Strictly LRU. A full Caffeine cache may reject a new read in favor of once popular ones, and
-   * every change of the catalog would then end its blocking query (ADR 64). Guarded by this.
+   * every change of the catalog would then end its blocking query. Guarded by this.
    */
   private final Map<QueryKey, Indexed> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Presents Paceline's members as Consul agents, with the tags from which Consul's clients read the
- * type, version and datacenter (ADR 95). These tags are not gossiped. Thread-safe.
+ * type, version and datacenter. These tags are not gossiped. Thread-safe.
  */
 public final class ConsulMemberView {
   /** The version of Consul whose recorded responses the API is tested against. */

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code /v1/agent/self} and {@code /v1/agent/version}, from which clients detect features (ADR
- * 95). A feature that Paceline lacks is reported as disabled, because clients take a missing field
- * for an error.
+ * {@code /v1/agent/self} and {@code /v1/agent/version}, from which clients detect features. A
+ * feature that Paceline lacks is reported as disabled, because clients take a missing field for an
+ * error.
  */
 public final class SelfApi {
   /** Consul's own value in a build without a date. */

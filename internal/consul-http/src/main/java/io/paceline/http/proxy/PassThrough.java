@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
-/** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
+/** Passes requests through to Consul's servers, with the caller's token (rule A9). Thread-safe. */
 public final class PassThrough implements AutoCloseable {
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";

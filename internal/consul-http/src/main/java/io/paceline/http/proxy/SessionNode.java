@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The agent's node in Consul, as the owner of its clients' sessions (ADR 53). Thread-safe. */
+/** The agent's node in Consul, as the owner of its clients' sessions (rule A9). Thread-safe. */
 public final class SessionNode {
   private static final String SERF_HEALTH = "serfHealth";
 

@@ -17,9 +17,9 @@ import java.util.function.Predicate;
  * A service is not denied while it has an instance that is healthy, on a member that runs and is
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
  * off or has lost a source must say that it does not know. The one exception is a member that is
- * cut off while it has only one peer left: it takes the loss of its last peer for a crash (ADR 70).
- * And a member need not know what began in another datacenter while their link was down (ADR 72).
- * An announced restart of the owner does not interrupt the promise, if nothing disturbs it.
+ * cut off while it has only one peer left: it takes the loss of its last peer for a crash (rule
+ * F4). And a member need not know what began in another datacenter while their link was down (rule
+ * X4). An announced restart of the owner does not interrupt the promise, if nothing disturbs it.
  */
 final class NoFalseDenial implements Guarantee {
   private record Key(Observer observer, String service) {}

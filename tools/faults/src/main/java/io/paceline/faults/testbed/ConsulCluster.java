@@ -31,7 +31,7 @@ public final class ConsulCluster implements Registrar, Lookup {
   /** Below the bound within which a member must mark its answers. */
   static final int MAX_STALE_SECONDS = 10;
 
-  /** It runs in both datacenters, and could not fail over if it were Consul's alone (ADR 92). */
+  /** It runs in both datacenters, and could not fail over if it were Consul's alone (rule A1). */
   static final String SHARED_SERVICE = "web";
 
   private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * No node hides the instances of a member that it can reach (ADR 97). The member must be
+ * No node hides the instances of a member that it can reach (rule S1). The member must be
  * {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the node
  * pinged it. Hiding is complete, and causes no denial: the member's services are not current
  * afterwards.

@@ -36,12 +36,12 @@ record Arm(String name, SwimConfig swim) {
       List.of(
           LIFEGUARD,
           PACELINE,
-          PACELINE.without("reminders (ADR 9)", Mechanism.SUSPICION_REMINDERS),
-          PACELINE.without("early probes (ADR 9)", Mechanism.EARLY_PROBES),
-          PACELINE.without("unknown pingers (ADR 10)", Mechanism.UNKNOWN_PINGERS),
-          PACELINE.without("join bursts (ADR 14)", Mechanism.JOIN_BURSTS),
-          PACELINE.without("longest silent first (ADR 15)", Mechanism.LONGEST_SILENT_FIRST),
-          PACELINE.without("lag awareness (ADR 50)", Mechanism.LAG_AWARE_SUSPICION));
+          PACELINE.without("reminders (rule M4)", Mechanism.SUSPICION_REMINDERS),
+          PACELINE.without("early probes (rule M4)", Mechanism.EARLY_PROBES),
+          PACELINE.without("unknown pingers (rule M8)", Mechanism.UNKNOWN_PINGERS),
+          PACELINE.without("join bursts (rule M8)", Mechanism.JOIN_BURSTS),
+          PACELINE.without("longest silent first (rule M3)", Mechanism.LONGEST_SILENT_FIRST),
+          PACELINE.without("lag awareness (rule M5)", Mechanism.LAG_AWARE_SUSPICION));
 
   private static Arm of(String name, Mechanism... mechanisms) {
     return new Arm(name, PAPER.withMechanisms(Set.of(mechanisms)));

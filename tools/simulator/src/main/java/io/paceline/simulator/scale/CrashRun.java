@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * The command {@code crash}: how long the instance of a killed process stays in any catalog, and
- * what an idle member sends, with and without watches (ADR 97). The network is calm, and engines
+ * what an idle member sends, with and without watches (rule S1). The network is calm, and engines
  * need no CPU time.
  */
 public final class CrashRun implements Checker {
@@ -79,7 +79,8 @@ public final class CrashRun implements Checker {
   public static void run(long seed, int members, PrintStream out) {
     Hidden hidden = new CrashRun(seed, members, true).kills();
     out.printf(
-        "seed %d, %d members: hidden everywhere after %d ms, or %d ms if the address vanishes too%n",
+        "seed %d, %d members: hidden everywhere after %d ms, or %d ms if the address vanishes"
+            + " too%n",
         seed, members, hidden.refused.toMillis(), hidden.silent.toMillis());
     int idle = Math.min(members, IDLE_MEMBERS_MAX);
     MarkdownTable table = new MarkdownTable("members", "watches", "idle packets/s", "idle bytes/s");

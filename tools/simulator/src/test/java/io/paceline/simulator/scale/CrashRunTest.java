@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The goals of ADR 97 in virtual time, in a cluster that reports need several hops to cross. */
+/** The goals of rule S1 in virtual time, in a cluster that reports need several hops to cross. */
 final class CrashRunTest {
   @Test
   void watches_hide_a_killed_member_within_half_a_second() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Evidence of a crash hides instances, and nothing else does (ADR 97). Times are virtual. */
+/** Evidence of a crash hides instances, and nothing else does (rule S1). Times are virtual. */
 final class CrashEvidenceTest {
   private static final Duration AT_ONCE = ofMillis(60);
 
