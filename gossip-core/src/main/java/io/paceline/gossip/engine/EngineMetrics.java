@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.replication.CatalogCounter;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -35,7 +36,7 @@ public record EngineMetrics(
           new Counters<>(SwimCounter.class).snapshot(),
           new Counters<>(SerfDrop.class).snapshot(),
           new Counters<>(CatalogCounter.class).snapshot(),
-          new CatalogProtocol.Memory(0, 0, false),
+          new CatalogProtocol.Memory(0, 0, Freshness.CURRENT),
           new LinkedHashMap<>(),
           0,
           new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().metrics()));

@@ -120,7 +120,7 @@ public final class NodeMetrics {
     gathered.addEngine(engine);
     gathered.addMembers(members);
     gathered.addFreshness(
-        catalog.front().snapshot().freshness(), engine.catalogMemory().rejecting());
+        catalog.front().snapshot().freshness().and(engine.catalogMemory().rejected()));
     gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
@@ -172,11 +172,9 @@ public final class NodeMetrics {
     add(SUSPECTS, suspect);
   }
 
-  private void addFreshness(Freshness catalog, boolean rejecting) {
-    Freshness.State shown =
-        rejecting && catalog.isCurrent() ? Freshness.State.STALE : catalog.state();
+  private void addFreshness(Freshness catalog) {
     for (Freshness.State state : Freshness.State.values()) {
-      add(FRESHNESS, state == shown ? 1 : 0, word(state));
+      add(FRESHNESS, state == catalog.state() ? 1 : 0, word(state));
     }
     add(STALENESS, catalog.age().toSeconds());
   }

@@ -372,11 +372,15 @@ public final class CatalogProtocol {
     return replicas.size();
   }
 
-  /** The memory of the other members' services. Above the limit, changes are rejected. */
-  public record Memory(long usedBytes, long limitBytes, boolean rejecting) {}
+  /**
+   * The memory that the other members' services use. Above the limit, their changes are rejected.
+   *
+   * @param rejected the worst freshness of the services whose changes are being rejected
+   */
+  public record Memory(long usedBytes, long limitBytes, Freshness rejected) {}
 
   public Memory memory() {
-    return new Memory(replicas.heapBytes(), replicas.heapBytesMax(), !refused.isEmpty());
+    return new Memory(replicas.heapBytes(), replicas.heapBytesMax(), refused.freshness());
   }
 
   public Counters<CatalogCounter> counters() {

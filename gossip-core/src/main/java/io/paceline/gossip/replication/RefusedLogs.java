@@ -129,6 +129,13 @@ final class RefusedLogs {
     }
   }
 
+  /** Returns the worst freshness of the services whose changes were rejected. */
+  Freshness freshness() {
+    return byOwner.values().stream()
+        .map(Refusal::freshness)
+        .reduce(Freshness.CURRENT, Freshness::and);
+  }
+
   boolean isEmpty() {
     return byOwner.isEmpty();
   }

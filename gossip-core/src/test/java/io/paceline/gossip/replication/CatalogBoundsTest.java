@@ -353,7 +353,7 @@ class CatalogBoundsTest {
       owner.register("small", "small-" + i);
       cluster.runFor(Duration.ofMillis(100));
     }
-    assertThat(full.catalog.memory().rejecting()).isTrue();
+    assertThat(full.catalog.memory().rejected().isStale()).isTrue();
     assertThat(full.catalog.snapshot().service("web").entries()).hasSize(1);
     return full;
   }
