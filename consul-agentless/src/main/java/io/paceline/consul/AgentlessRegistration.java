@@ -58,7 +58,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private String address;
   private final Map<String, ConsulToken> tokens = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
-  private boolean changed; // since the engine was last told
+  private boolean changed; // since the last call of tellEngine
   private boolean closed;
   private State state = State.of(false, Optional.empty(), 0);
 
@@ -71,13 +71,13 @@ public final class AgentlessRegistration implements AutoCloseable {
       return new AutoValue_AgentlessRegistration_State(registered, problem, incarnation);
     }
 
-    /** Whether all instances are in the catalog, as far as this process knows. */
+    /** Returns whether all instances are in the catalog, as far as this process knows. */
     public abstract boolean registered();
 
-    /** The server or network error that prevents the registration, if any. */
+    /** Returns the server or network error that prevents the registration, if there is one. */
     public abstract Optional<String> problem();
 
-    /** How often this node has been claimed or reclaimed. */
+    /** Returns how many times this process has claimed or reclaimed its node. */
     public abstract long incarnation();
   }
 
@@ -95,12 +95,12 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
   }
 
-  /** Starts a registration without services. The caller closes the servers, after it. */
+  /** Starts a registration that has no services yet. Close the registration before the servers. */
   public static AgentlessRegistration start(ConsulServers servers, RegistrationConfig config) {
     return new AgentlessRegistration(servers.group(), config);
   }
 
-  /** The name of the node that the services are on. */
+  /** Returns the name of the node that the services are registered on. */
   public String node() {
     return config.node();
   }
@@ -113,8 +113,9 @@ public final class AgentlessRegistration implements AutoCloseable {
   /**
    * Registers the node even if it has no service, for example to own the sessions of locks.
    *
-   * @return completes when the node is first alive in the catalog; exceptionally if this is closed
-   *     before. A refusal is retried, and shows in {@link #state}
+   * @return a future that completes when the node is first alive in the catalog, or fails if this
+   *     registration is closed before then. If the servers reject the node, the write is retried,
+   *     and {@link #state} reports the reason
    */
   public CompletableFuture<Void> registerNode() {
     servers.driver().execute(engine::wantNode);
@@ -124,20 +125,23 @@ public final class AgentlessRegistration implements AutoCloseable {
   /**
    * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
    *
-   * @return completed when the catalog has it; exceptionally with a {@link ConsulException} if the
-   *     servers deny or reject it, its node or the node's session, or when this is closed. A failed
-   *     instance stays registered here and is retried; it delays no other
-   * @throws IllegalArgumentException if Consul's rules forbid it
+   * @return a future that completes when the catalog has the instance. It fails with a {@link
+   *     ConsulException} if the servers deny or reject the instance, its node or the node's
+   *     session. It also fails if this registration is closed. A rejected instance stays registered
+   *     locally and is retried, without delaying other instances
+   * @throws IllegalArgumentException if Consul's rules forbid the instance
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     return register(instance, ConsulToken.NONE);
   }
 
   /**
-   * Like {@link #register(ServiceInstance)}, with the instance's own token. That needs only {@code
-   * service:write}, and is also used to repair and to remove the instance.
+   * Registers an instance with its own ACL token, and otherwise behaves like {@link
+   * #register(ServiceInstance)}. The token needs only {@code service:write}. It is also used to
+   * repair and to remove the instance.
    *
-   * @param token {@link ConsulToken#NONE} for the token of the servers' configuration
+   * @param token the instance's token, or {@link ConsulToken#NONE} to use the token of the servers'
+   *     configuration
    */
   public CompletableFuture<Void> register(ServiceInstance instance, ConsulToken token) {
     requireNonNull(token, "token");
@@ -153,9 +157,9 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Checks an instance as {@link #register} does.
+   * Validates an instance as {@link #register} does, without registering it.
    *
-   * @throws IllegalArgumentException if Consul's rules forbid it
+   * @throws IllegalArgumentException if Consul's rules forbid the instance
    */
   public static void requireValid(ServiceInstance instance) {
     ServiceMeta.write(instance);
@@ -164,7 +168,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
   }
 
-  /** Deregisters the instance with this ID. The result is whether it was registered. */
+  /** Deregisters the instance with the given ID. The future tells whether it was registered. */
   public CompletableFuture<Boolean> deregister(String id) {
     requireNonNull(id, "id");
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -185,7 +189,8 @@ public final class AgentlessRegistration implements AutoCloseable {
         ? Futures.DONE
         : CompletableFuture.allOf(
                 waiters.stream().map(Waiter::done).toArray(CompletableFuture<?>[]::new))
-            .thenCompose(settled -> written()); // a superseded one says nothing of its successor
+            .thenCompose(
+                settled -> written()); // a superseded write completes before its successor does
   }
 
   private synchronized void await(Waiter waiter) {
@@ -206,10 +211,10 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Changes the address of the node, and so of the instances without an address of their own. It is
-   * written in the background. The node keeps its services and its sessions.
+   * Changes the address of the node, and so of the instances without an address of their own. The
+   * change is written in the background. The node keeps its services and its sessions.
    *
-   * @throws IllegalArgumentException if it is empty or a wildcard
+   * @throws IllegalArgumentException if the address is empty or a wildcard
    */
   public synchronized void moveTo(String newAddress) {
     if (!newAddress.equals(address)) {
@@ -218,21 +223,21 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
   }
 
-  /** The locally registered instances, including those not yet written to Consul. */
+  /** Returns the locally registered instances, including those not yet written to Consul. */
   public synchronized List<ServiceInstance> registrations() {
     return List.copyOf(wanted.values());
   }
 
-  /** The current state of the registration. */
+  /** Returns the current state of the registration. */
   public synchronized State state() {
     return state;
   }
 
   /**
-   * Returns the engine of the registration or its reaper, for Paceline's other modules. Their types
-   * are not part of the API.
+   * Returns the registration's engine or its reaper. This method is for Paceline's other modules;
+   * neither type is part of the API.
    *
-   * @throws ClassCastException if neither has this type
+   * @throws ClassCastException if neither is of the given type
    */
   public <T> T unwrap(Class<T> type) {
     return type.cast(type.isInstance(engine) ? engine : reaper);
@@ -253,7 +258,7 @@ public final class AgentlessRegistration implements AutoCloseable {
       SharedThreads.complete(waiter.done(), true);
       return true;
     }
-    // After a change, the engine's refusal may be that of an earlier token.
+    // After a change, the rejection that the engine reports may concern the previous token.
     Optional<ConsulException> refusal =
         waiter.instance().filter(one -> !changed).flatMap(engine::refusal);
     refusal.ifPresent(reason -> SharedThreads.fail(waiter.done(), reason));

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A client for the Consul servers of one datacenter, which catalogs and registrations share. A
- * request goes to a random server that has not failed recently, and fails over to the next if that
- * may help. Thread-safe.
+ * A client for the Consul servers of one datacenter, shared by catalogs and registrations. It picks
+ * a server at random and keeps using it. If a request fails in a way that another server might not,
+ * the client fails over to a server that has not failed recently. Thread-safe.
  */
 public final class ConsulServers implements AutoCloseable {
   private final ServerGroup group;
@@ -43,9 +43,9 @@ public final class ConsulServers implements AutoCloseable {
    * known state as stale. With more than 64 services in use, those that have been quiet for longest
    * are polled, so that their next change may take about 10 s to arrive.
    *
-   * <p>The lists of services and nodes are unknown unless the catalog follows everything. It does
-   * that for {@link ServiceCatalog#watchAll} and {@code followAll}. A server then sends the whole
-   * catalog after every change.
+   * <p>The lists of services and nodes are unknown unless the catalog follows everything. It
+   * follows everything for {@link ServiceCatalog#watchAll} and {@code followAll}. A server then
+   * sends the whole catalog after every change.
    *
    * <p>An instance of a Paceline process is shown as critical once its session has ended.
    *
@@ -63,21 +63,21 @@ public final class ConsulServers implements AutoCloseable {
     return catalog;
   }
 
-  /** The configured and the currently discovered servers. */
+  /** Returns the configured servers and those that are currently discovered. */
   public List<ConsulAddress> addresses() {
     return group.addresses();
   }
 
-  /** The number of requests sent to all servers, including failed ones. */
+  /** Returns the number of requests sent to all servers, including failed ones. */
   public long requests() {
     return group.requests();
   }
 
   /**
-   * The implementation, for Paceline's other modules, which send requests through it. Its type is
-   * not part of the API.
+   * Returns the implementation, through which Paceline's other modules send their requests. Its
+   * type is not part of the API.
    *
-   * @throws ClassCastException if the implementation has another type
+   * @throws ClassCastException if the implementation is not of the given type
    */
   public <T> T unwrap(Class<T> type) {
     return type.cast(group);

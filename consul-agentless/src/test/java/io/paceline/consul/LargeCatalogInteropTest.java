@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.mapping.HealthAnswer;
+import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,7 @@ final class LargeCatalogInteropTest {
     consul.put("[" + operation + "]", "txn");
     long written = System.nanoTime();
     List<ServiceEntry> expected =
-        HealthAnswer.parse(consul.get("health", "service", service).toString());
+        HealthResponse.parse(consul.get("health", "service", service).toString());
     await()
         .atMost(WITHIN_ONE_QUERY)
         .pollInterval(Duration.ofMillis(10))

@@ -3,7 +3,7 @@ package io.paceline.consul.client;
 import io.paceline.catalog.Subscription;
 import org.jspecify.annotations.Nullable;
 
-/** A timer of an engine that can be set again and again. It belongs to the driver's thread. */
+/** A one-shot timer that can be rescheduled. It belongs to the driver's thread. */
 public final class Alarm {
   private final ConsulDriver driver;
   private final Runnable task;
@@ -16,26 +16,26 @@ public final class Alarm {
     this.task = task;
   }
 
-  /** Runs the task after the delay, instead of at the time that was set before. */
+  /** Schedules the task to run after the delay, replacing any earlier schedule. */
   public void set(long delayNanos) {
     cancel();
     dueAt = driver.nanoTime() + delayNanos;
     timer = driver.schedule(Math.max(0, delayNanos), this::ring);
   }
 
-  /** Runs the task after the delay, unless it is due earlier anyway. */
+  /** Schedules the task to run after the delay, unless it is already due sooner. */
   public void setNoLaterThan(long delayNanos) {
     if (!isSet() || delayNanos < dueAt - driver.nanoTime()) {
       set(delayNanos);
     }
   }
 
-  /** Returns whether the task is waiting for its time. */
+  /** Returns whether the task is scheduled. */
   public boolean isSet() {
     return timer != null;
   }
 
-  /** Keeps the task from running, until the alarm is set again. */
+  /** Cancels the scheduled run. The alarm can be set again afterwards. */
   public void cancel() {
     if (timer != null) {
       timer.close();

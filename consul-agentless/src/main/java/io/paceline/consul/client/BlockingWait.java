@@ -3,12 +3,14 @@ package io.paceline.consul.client;
 import java.time.Duration;
 
 /**
- * How long a server may hold the blocking queries of a client. It starts as configured, and shrinks
- * if a proxy ends requests earlier: when two queries fail one after the other after a similar time,
- * it becomes 0.8 of that time, but not less than 10 s. Queries that fail together prove nothing,
- * because their server may have gone down.
+ * How long a server may hold this client's blocking queries (Consul: {@code wait}).
  *
- * <p>Time is a parameter. It belongs to the driver's thread.
+ * <p>The wait starts at the configured value, and shrinks if a proxy times requests out earlier. A
+ * proxy's timeout is recognized when two consecutive queries are cut off after a similar time. The
+ * wait then becomes 80 % of that time, but at least 10 s. Queries that fail simultaneously do not
+ * count, because their server may have gone down.
+ *
+ * <p>This class reads no clock. It belongs to the driver's thread.
  */
 final class BlockingWait {
   private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();
@@ -16,7 +18,7 @@ final class BlockingWait {
 
   private long waitNanos;
 
-  /** How long the last query that failed had been held; 0 if that was no timeout of a proxy. */
+  /** How long the last failed query had been held, or 0 if no proxy timeout is suspected. */
   private long cutNanos;
 
   private long cutAt;
@@ -29,23 +31,25 @@ final class BlockingWait {
     return Duration.ofNanos(waitNanos);
   }
 
-  /** Records a response. One that took longer than the last cut shows that it was no timeout. */
-  void onResponse(long askedAt, long nowNanos) {
-    if (nowNanos - askedAt > cutNanos) {
+  /**
+   * Records a response. If it took longer than the last failed query, that was no proxy timeout.
+   */
+  void onResponse(long sentAt, long nowNanos) {
+    if (nowNanos - sentAt > cutNanos) {
       cutNanos = 0;
     }
   }
 
   /** Records that a query has failed before its deadline. */
-  void onCut(long askedAt, long nowNanos) {
-    long tookNanos = nowNanos - askedAt;
+  void onCut(long sentAt, long nowNanos) {
+    long tookNanos = nowNanos - sentAt;
     if (tookNanos < CUT_MIN_NANOS) {
       return;
     }
     if (Math.abs(tookNanos - cutNanos) >= cutNanos / 5) {
       cutNanos = tookNanos;
       cutAt = nowNanos;
-    } else if (askedAt - cutAt >= 0) {
+    } else if (sentAt - cutAt >= 0) {
       waitNanos = Math.min(waitNanos, Math.max(tookNanos / 5 * 4, WAIT_MIN_NANOS));
     }
   }

@@ -12,18 +12,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repeats a stale blocking query, so that an engine learns of a change without polling. A response
- * is only a hint: it may be outdated or repeat the last one, and none arrives from a frozen server.
- * The engine must confirm what it acts on. It belongs to the driver's thread.
+ * is only a hint: it may be outdated or repeat the previous one, and a frozen server sends none.
+ * The engine must therefore confirm a change before it acts. This class belongs to the driver's
+ * thread.
  */
 public final class ChangeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
 
-  /** No probe notices a frozen server, so only the end of the wait does. */
+  /** The longest wait. This watch has no probe, so it notices a frozen server only by a timeout. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
   private static final Duration GAP = Duration.ofSeconds(1);
 
-  /** Gets each response. */
+  /** Receives each response. */
   @FunctionalInterface
   public interface Listener {
     void onResponse(ConsulResponse response) throws ConsulException;
@@ -70,7 +71,7 @@ public final class ChangeWatch implements AutoCloseable {
     answered.onResult(this::onIndex, this::onFailure);
   }
 
-  /** An index that has gone back starts over, as Consul's documentation demands. */
+  /** Resets an index that has gone backwards, as Consul's documentation requires. */
   private void onIndex(long answered) {
     index = answered < index ? 0 : answered;
     if (index > 0) {

@@ -13,12 +13,12 @@ final class CircuitBreaker {
   private boolean failed;
   private long openUntil;
 
-  /** Whether the server may be asked. */
+  /** Returns whether requests may be sent to the server. */
   boolean allows(long nowNanos) {
     return !failed || nowNanos - openUntil >= 0;
   }
 
-  /** How long it stays open; not positive if it does not. */
+  /** Returns how long the breaker stays open. The result is not positive if it is closed. */
   long remaining(long nowNanos) {
     return failed ? openUntil - nowNanos : 0;
   }

@@ -13,9 +13,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections to one server for one kind of request. An exchange takes the connection that was
- * used last, so that those left over from a burst expire. At the limit it waits for a connection,
- * for the connect timeout at most. The pool belongs to the transport's event loop.
+ * The connections to one server for one kind of request. An exchange takes the most recently used
+ * connection, so that the spare connections left over from a burst expire. If the pool is at its
+ * limit, the exchange waits for a free connection for at most the connect timeout. The pool belongs
+ * to the transport's event loop.
  */
 final class ConnectionPool {
   private record Idle(ServerConnection connection, Future<?> expiry) {}
@@ -30,7 +31,7 @@ final class ConnectionPool {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private int connections; // including those that are being opened
 
-  /** The listener is called when the pool has lost its last connection. */
+  /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
   ConnectionPool(ConsulConfig config, Dialer dialer, Duration idleMax, Runnable onEmpty) {
     this.config = config;
     this.dialer = dialer;

@@ -22,11 +22,13 @@ public interface ConsulDriver extends Executor, AutoCloseable {
   /** Returns the source of all jitter and of all random choices. */
   RandomGenerator random();
 
-  /** Runs the task on the driver's thread, after those that are queued. Never runs it in place. */
+  /**
+   * Runs the task on the driver's thread after all queued tasks, and never on the caller's stack.
+   */
   @Override
   void execute(Runnable task);
 
-  /** Runs the task once after the delay, unless the subscription is closed before. */
+  /** Runs the task once after the delay, unless the subscription is closed first. */
   Subscription schedule(long delayNanos, Runnable task);
 
   /**

@@ -19,11 +19,12 @@ import java.util.stream.Collectors;
 /**
  * One request to Consul's HTTP API, without the server that it goes to.
  *
- * @param method only those that are needed here
+ * @param method the HTTP method
  * @param segments the path after {@code /v1}, unescaped
- * @param query parameters in order; one with an empty value is a flag
+ * @param query the parameters in order; a parameter with an empty value is a flag
  * @param body JSON, or empty
- * @param deadline for the whole exchange, from the wait for a connection to the last byte
+ * @param deadline the timeout for the whole exchange, from the wait for a connection to the last
+ *     byte
  * @param token {@link ConsulToken#NONE} for the token of this process
  */
 public record ConsulRequest(
@@ -44,7 +45,7 @@ public record ConsulRequest(
     segments = List.copyOf(segments);
     query = Collections.unmodifiableMap(new LinkedHashMap<>(query));
     if (segments.stream().anyMatch(s -> s.isEmpty() || s.equals(".") || s.equals(".."))) {
-      // the last two would be resolved away by anything between here and the server
+      // A proxy between here and the server would resolve "." and "..".
       throw new IllegalArgumentException("a path segment is empty, \".\" or \"..\": " + segments);
     }
   }
@@ -64,7 +65,7 @@ public record ConsulRequest(
         Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE);
   }
 
-  /** The deadline of a blocking query. The server adds up to a sixteenth of the wait as jitter. */
+  /** Returns the timeout of a blocking query. The server adds up to 1/16 of the wait as jitter. */
   public static Duration blockingDeadline(ConsulConfig config, Duration wait) {
     return wait.plus(wait.dividedBy(16)).plus(config.requestTimeout());
   }
@@ -87,17 +88,19 @@ public record ConsulRequest(
     };
   }
 
-  /** Whether the server may hold the answer back until something changes. */
+  /** Returns whether the server may hold the response back until something changes. */
   public boolean isBlocking() {
     return query.containsKey("index");
   }
 
-  /** Whether it names an index to wait for. With the index 0, a server responds at once. */
+  /**
+   * Returns whether the request has an index to wait for. Index 0 makes a server respond at once.
+   */
   boolean waitsForChange() {
     return !query.getOrDefault("index", "0").equals("0");
   }
 
-  /** Path and query as they go over the wire; in logs too, as they hold no secret. */
+  /** Returns the escaped path and query. They contain no secret, so they may be logged. */
   public String target() {
     String path = segments.stream().map(s -> "/" + escape(s)).collect(Collectors.joining());
     List<String> parameters = new ArrayList<>();
@@ -117,7 +120,7 @@ public record ConsulRequest(
         pool);
   }
 
-  /** URLEncoder is for forms; only its plus sign differs from what RFC 3986 wants. */
+  /** Percent-encodes text. URLEncoder is meant for forms, and differs from RFC 3986 only in "+". */
   public static String escape(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }

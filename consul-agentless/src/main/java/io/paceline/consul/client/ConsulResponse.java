@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsulResponse {
   private static final Gson GSON = new Gson();
 
-  /** A body that is parsed as a stream may be this many times as long as another. */
+  /** How many times larger than the usual limit a body may be if it is parsed as a stream. */
   private static final long STREAM_FACTOR = 4;
 
   private static final int ERROR_BYTES_MAX = 4_096;
@@ -101,7 +101,7 @@ public final class ConsulResponse {
     return status == 200;
   }
 
-  /** Returns the status of HTTP. */
+  /** Returns the HTTP status code. */
   public int status() {
     return status;
   }
@@ -113,7 +113,8 @@ public final class ConsulResponse {
 
   /**
    * Returns the body as a stream, for a response that is too large to be parsed in one piece. The
-   * stream fails beyond four times the limit of other responses. The caller closes it.
+   * stream fails if the body exceeds four times the limit for other responses. The caller closes
+   * it.
    */
   public InputStream open() throws IOException {
     return open(STREAM_FACTOR * bytesMax);
@@ -137,7 +138,7 @@ public final class ConsulResponse {
     }
   }
 
-  /** The body as JSON. */
+  /** Parses the body as JSON. */
   public JsonElement json() throws ConsulException {
     try {
       JsonElement json = GSON.fromJson(body(), JsonElement.class);
@@ -149,7 +150,7 @@ public final class ConsulResponse {
     }
   }
 
-  /** Returns whether the body of an error begins with a message that contains this text. */
+  /** Returns whether the first 4 KiB of an error's body contain the given text. */
   boolean mentions(String text) {
     return errorText().contains(text);
   }
@@ -162,23 +163,23 @@ public final class ConsulResponse {
     }
   }
 
-  /** The body as a record, in which a missing, null or wrongly typed value is empty. */
+  /** Parses the body into a record. A missing, null or wrongly typed value becomes empty. */
   public <T extends Record> T as(Class<T> type) throws ConsulException {
     return ConsulJson.readResponse(json(), type);
   }
 
-  /** The body as a list of such records; empty unless it is an array. */
+  /** Parses the body into a list of records. The list is empty if the body is not an array. */
   public <T extends Record> List<T> asList(Class<T> type) throws ConsulException {
     return ConsulJson.readResponses(json(), type);
   }
 
-  /** The error text, truncated because it is remote input that is logged. */
+  /** Returns the error text. It is truncated, because it is remote input that gets logged. */
   public String reason() {
     String line = errorText().strip().replaceAll("[\\p{Cntrl}]+", " ");
     return line.length() <= 300 ? line : line.substring(0, 300) + "…";
   }
 
-  /** The meaning of a status other than 200. */
+  /** Classifies a status other than 200. */
   public Kind failure() {
     return switch (status) {
       case 401 -> mentions("ACL support disabled") ? Kind.ACLS_DISABLED : Kind.BAD_RESPONSE;
@@ -186,7 +187,7 @@ public final class ConsulResponse {
       case 404 -> Kind.NOT_FOUND;
       case 409 -> Kind.CONFLICT;
       case 429 -> Kind.RATE_LIMITED;
-      // Any other 503 is that of a proxy, whose server is down.
+      // Any other 503 comes from a proxy whose server is down.
       case 503 -> mentions("rate limit") ? Kind.OVERLOADED : Kind.BAD_RESPONSE;
       case 400, 405, 413 -> Kind.REJECTED;
       default -> status >= 500 ? Kind.SERVER_ERROR : Kind.BAD_RESPONSE;

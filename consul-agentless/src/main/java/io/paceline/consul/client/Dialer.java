@@ -32,7 +32,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /** Opens connections to servers: it resolves the name, tries each address, and sets up TLS. */
 final class Dialer {
-  /** Without a pool, which would keep more memory than these few connections need. */
+  /** Unpooled, because a pool would retain more memory than these few connections need. */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
   private final ConsulConfig config;
@@ -47,7 +47,7 @@ final class Dialer {
 
   /**
    * Looks up the addresses of a host. The JVM's resolver blocks, so a name is resolved on a shared
-   * thread, and only once at a time. Thread-safe.
+   * thread, and concurrent lookups of one name share the result. Thread-safe.
    */
   CompletableFuture<List<InetAddress>> resolve(String host) {
     CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
@@ -130,7 +130,8 @@ final class Dialer {
             ready.completeExceptionally(connecting.cause());
           }
         };
-    if (connecting.isDone()) { // without a socket, Netty would call a listener on another thread
+    if (connecting
+        .isDone()) { // if no socket was created, Netty would call a listener on another thread
       onAttempt.run();
     } else {
       connecting.addListener(done -> onAttempt.run());
@@ -138,8 +139,8 @@ final class Dialer {
   }
 
   /**
-   * The JDK verifies the name in the server's certificate during the handshake (RFC 2818): that of
-   * its address, unless another is set.
+   * Starts the TLS handshake, in which the JDK verifies the name in the server's certificate (RFC
+   * 2818). The expected name is the configured server name, or else the host of the address.
    */
   private void secure(ConsulAddress server, Channel channel, CompletableFuture<Channel> ready) {
     SSLEngine engine;

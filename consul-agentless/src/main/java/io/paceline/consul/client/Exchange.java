@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * the response. It ends exactly once. It belongs to the transport's event loop.
  */
 final class Exchange {
-  /** Gets the response on the event loop, and must not block. */
+  /** Receives the response on the event loop. It must not block. */
   interface Receiver {
-    /** Takes the status and the headers. An exception rejects the response. */
+    /** Receives the status and the headers. Throwing an exception rejects the response. */
     void onHead(HttpResponse head, Exchange exchange) throws IOException;
 
-    /** Takes a part of the body, which is valid during the call. An exception rejects it. */
+    /** Receives a part of the body, which is valid only during the call. Throwing rejects it. */
     void onContent(ByteBuf part, Exchange exchange) throws IOException;
 
     void onEnd();
@@ -50,22 +50,22 @@ final class Exchange {
     this.receiver = receiver;
   }
 
-  /** Starts the time limit for the whole exchange, and runs the action if that has ended it. */
+  /** Starts the timeout of the whole exchange. The action runs if the exchange times out. */
   void startDeadline(Runnable onTimeout) {
     deadline =
         after(
             request.deadline(),
             () -> {
-              fail(new ConsulException(Kind.UNREACHABLE, silence()));
+              fail(new ConsulException(Kind.UNREACHABLE, timeoutMessage()));
               onTimeout.run();
             });
   }
 
-  String silence() {
+  String timeoutMessage() {
     return server + ": no response within " + request.deadline();
   }
 
-  /** Ends the time limit, because the receiver sets the pace from now on. */
+  /** Cancels the timeout. A streaming receiver does this, because it has timeouts of its own. */
   void stopDeadline() {
     if (deadline != null) {
       deadline.cancel(false);
@@ -76,7 +76,7 @@ final class Exchange {
     return loop.schedule(LoggedTask.of(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Sets what releases the exchange's place in a queue, or its connection, after a failure. */
+  /** Sets the action that releases the exchange's queue slot or connection after a failure. */
   void onAbort(Runnable action) {
     onAbort = action;
   }
@@ -133,7 +133,7 @@ final class Exchange {
     return first;
   }
 
-  /** The cause of a failure that came before any byte of the request was sent. */
+  /** Marks a failure that occurred before any byte of the request was sent. */
   static final class NotSentException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; only {@link #close} blocks.
  */
 public final class HttpTransport implements AutoCloseable {
-  /** Longer than the time between renewals of a session, and shorter than a server's 120 s. */
+  /** The idle timeout: longer than a session's renewal interval, shorter than a server's 120 s. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
@@ -68,7 +68,7 @@ public final class HttpTransport implements AutoCloseable {
     this(config, IDLE_MAX);
   }
 
-  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 106)
+  @SuppressWarnings("deprecation") // Netty 4.2 prefers a class that 4.1 does not have (ADR 106)
   HttpTransport(ConsulConfig config, Duration idleMax) {
     this.config = config;
     this.idleMax = idleMax;
@@ -123,7 +123,7 @@ public final class HttpTransport implements AutoCloseable {
     }
   }
 
-  /** Runs the task on the event loop and returns true, unless this is closed. */
+  /** Runs the task on the event loop. Returns false, and drops the task, if this is closed. */
   synchronized boolean onLoop(Runnable task) {
     if (!closed) {
       loop.execute(LoggedTask.of(task));
@@ -134,7 +134,7 @@ public final class HttpTransport implements AutoCloseable {
   private void dispatch(Exchange exchange) {
     exchanges.add(exchange);
     exchange.onEnd(() -> exchanges.remove(exchange));
-    // If this host has a new address, each idle connection would time out too.
+    // A timeout may mean that this host's address has changed, which breaks idle connections too.
     exchange.startDeadline(() -> List.copyOf(pools.values()).forEach(ConnectionPool::closeIdle));
     pools
         .computeIfAbsent(

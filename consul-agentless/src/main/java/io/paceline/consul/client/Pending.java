@@ -39,7 +39,7 @@ public final class Pending<T> {
     B apply(A input) throws ConsulException;
   }
 
-  /** An action that ends a chain's work. */
+  /** An action without a result. */
   @FunctionalInterface
   public interface Action {
     void run() throws ConsulException;
@@ -51,14 +51,14 @@ public final class Pending<T> {
   private Runnable abort = () -> {};
   private boolean cancelled;
 
-  /** Returns a result that is already there. */
+  /** Returns an already completed result. */
   public static <T> Pending<T> of(T value) {
     Pending<T> result = new Pending<>();
     result.complete(value);
     return result;
   }
 
-  /** Returns the result of work that is already done. */
+  /** Returns an already completed result without a value. */
   public static Pending<Done> done() {
     return of(Done.DONE);
   }
@@ -70,14 +70,14 @@ public final class Pending<T> {
     return result;
   }
 
-  /** Runs the step for one item after the other, and stops at the first failure. */
+  /** Runs the step for each item in turn, and stops at the first failure. */
   public static <A> Pending<Done> forEach(Iterable<A> items, Step<A, Pending<?>> step) {
     Pending<Done> all = new Pending<>();
     runRemaining(items.iterator(), step, all);
     return all;
   }
 
-  /** It loops and does not nest chains, so a long list cannot overflow the stack. */
+  /** Uses a loop instead of nested chains, so that a long list cannot overflow the stack. */
   private static <A> void runRemaining(
       Iterator<A> items, Step<A, Pending<?>> step, Pending<Done> all) {
     while (all.isOpen() && items.hasNext()) {
@@ -134,7 +134,7 @@ public final class Pending<T> {
     return handle(next, Pending::failed);
   }
 
-  /** Converts the result of a success. */
+  /** Transforms a successful result. */
   public <R> Pending<R> map(Step<T, R> convert) {
     return then(result -> of(convert.apply(result)));
   }
@@ -148,7 +148,7 @@ public final class Pending<T> {
         });
   }
 
-  /** Continues after a failure. The step throws the failure if it cannot deal with it. */
+  /** Continues after a failure. The step rethrows a failure that it cannot handle. */
   public Pending<T> recover(Step<ConsulException, Pending<T>> fallback) {
     return handle(Pending::of, fallback);
   }

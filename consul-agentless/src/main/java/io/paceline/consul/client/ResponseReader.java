@@ -14,8 +14,8 @@ public interface ResponseReader<T> {
   /**
    * Reads one response, whatever its status.
    *
-   * @param headers by name in any letter case, without those of the connection and of the body's
-   *     length and encoding
+   * @param headers the headers by case-insensitive name, without the hop-by-hop headers and those
+   *     for the body's length and encoding
    * @param body decompressed; valid until this method returns, and closed by its caller
    */
   T read(int status, Map<String, String> headers, InputStream body) throws IOException;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
 
-  /** A new connection resolves the server's name again, and presents a renewed certificate. */
+  /** The lifetime of a connection. Reconnecting picks up DNS changes and renewed certificates. */
   private static final long LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Channel channel;
@@ -42,7 +42,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Exchange exchange;
   private @Nullable HttpResponse head; // of the final response; an interim one (1xx) is skipped
 
-  /** Takes over a connected channel. The listener is called whenever it can be used again. */
+  /**
+   * Takes over a connected channel. The listener is called whenever the connection becomes idle.
+   */
   ServerConnection(Channel channel, Consumer<ServerConnection> onIdle) {
     this.channel = channel;
     this.onIdle = onIdle;
@@ -62,7 +64,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
                   next.failUnreachable(write.cause());
                 }
               });
-    } catch (IllegalArgumentException e) { // the method or a header of a forwarded request
+    } catch (IllegalArgumentException e) { // a forwarded request has an invalid method or header
       next.fail(new ConsulException(Kind.REJECTED, "invalid request: " + e.getMessage(), e));
     }
   }
@@ -150,7 +152,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-    Throwable inner = thrown instanceof DecoderException ? thrown.getCause() : null; // that of TLS
+    Throwable inner =
+        thrown instanceof DecoderException ? thrown.getCause() : null; // TLS wraps its errors
     if (exchange != null) {
       exchange.failUnreachable(inner == null ? thrown : inner);
     }

@@ -26,7 +26,7 @@ public final class ServerDiscovery implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerDiscovery.class);
 
   private static final long INTERVAL_NANOS = Duration.ofSeconds(60).toNanos();
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final int ADDRESSES_MAX = 64;
 
   private final ServerGroup servers;
@@ -39,7 +39,7 @@ public final class ServerDiscovery implements AutoCloseable {
     this.nextRound = new Alarm(servers.driver(), this::run);
   }
 
-  /** Starts discovery. The caller closes the servers, after the discovery. */
+  /** Starts discovery. Close the discovery before the servers. */
   public static ServerDiscovery start(ServerGroup servers) {
     ServerDiscovery discovery = new ServerDiscovery(servers);
     servers
@@ -65,8 +65,8 @@ public final class ServerDiscovery implements AutoCloseable {
 
   /** Runs one round of discovery, on the driver's thread. A failed lookup changes nothing. */
   public Pending<Done> refresh() {
-    ConsulAddress model = servers.config().servers().get(0);
-    if (model.tls() && servers.config().tlsServerName().isEmpty()) {
+    ConsulAddress first = servers.config().servers().get(0);
+    if (first.tls() && servers.config().tlsServerName().isEmpty()) {
       return Pending.done();
     }
     List<ConsulAddress> found = new ArrayList<>();
@@ -75,9 +75,9 @@ public final class ServerDiscovery implements AutoCloseable {
             hosts ->
                 hosts.stream()
                     .limit(ADDRESSES_MAX)
-                    .map(host -> ConsulAddress.of(model.tls(), host, model.port()))
+                    .map(host -> ConsulAddress.of(first.tls(), host, first.port()))
                     .toList())
-        .then(candidates -> Pending.forEach(candidates, server -> addIfItAnswers(server, found)))
+        .then(candidates -> Pending.forEach(candidates, server -> addIfReachable(server, found)))
         .thenRun(() -> servers.learn(found));
   }
 
@@ -97,11 +97,11 @@ public final class ServerDiscovery implements AutoCloseable {
             });
   }
 
-  private Pending<Done> addIfItAnswers(ConsulAddress server, List<ConsulAddress> found) {
+  private Pending<Done> addIfReachable(ConsulAddress server, List<ConsulAddress> found) {
     Pending<?> answer =
         servers.addresses().contains(server)
-            ? Pending.done() // its circuit breaker knows better
-            : servers.sendTo(server, ConsulRequest.get(ANSWER_MAX, "status", "leader"));
+            ? Pending.done() // a known server is judged by its circuit breaker
+            : servers.sendTo(server, ConsulRequest.get(PROBE_TIMEOUT, "status", "leader"));
     return answer
         .thenRun(() -> found.add(server))
         .recover(

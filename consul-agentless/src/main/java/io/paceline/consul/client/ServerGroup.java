@@ -67,13 +67,13 @@ public final class ServerGroup implements AutoCloseable {
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
 
   /**
-   * The server that {@link #send} tries first. A frozen server executes its requests when it thaws,
-   * after the newer ones that went elsewhere, so as few as possible should find one. It belongs to
-   * the driver's thread.
+   * The server that {@link #send} tries first. Requests stay with one server, so that few of them
+   * hit a frozen one: it would execute them when it resumes, after newer requests have gone
+   * elsewhere. This field belongs to the driver's thread.
    */
   private @Nullable ConsulAddress lastUsed;
 
-  /** Fields that this cluster's servers do not know; left out from then on. */
+  /** The JSON fields that this cluster's servers do not support, and that requests omit. */
   private final Set<String> unknownFields = new TreeSet<>();
 
   /** Creates a client with a thread of its own. Closing it closes the transport. */
@@ -113,17 +113,17 @@ public final class ServerGroup implements AutoCloseable {
     return config;
   }
 
-  /** The configured and the currently discovered servers. */
+  /** Returns the configured servers and those that are currently discovered. */
   public synchronized List<ConsulAddress> addresses() {
     return List.copyOf(breakers.keySet());
   }
 
-  /** The number of requests sent to all servers, including failed ones. */
+  /** Returns the number of requests sent to all servers, including failed ones. */
   public long requests() {
     return requests.sum();
   }
 
-  /** "allow" or "deny", as in the last successful response; absent before the first. */
+  /** Returns "allow" or "deny", as reported by the last successful response, if there was one. */
   public Optional<String> defaultAclPolicy() {
     return defaultAclPolicy;
   }
@@ -182,9 +182,14 @@ public final class ServerGroup implements AutoCloseable {
    * last server's failure. Call it on the driver's thread.
    */
   public Pending<ConsulResponse> send(ConsulRequest request) {
+    return send(request, lastUsed);
+  }
+
+  /** Like {@link #send(ConsulRequest)}, but tries the given server first if it is available. */
+  public Pending<ConsulResponse> send(ConsulRequest request, @Nullable ConsulAddress preferred) {
     List<ConsulAddress> order = new ArrayList<>(order(null));
-    if (lastUsed != null && order.remove(lastUsed)) {
-      order.add(0, lastUsed);
+    if (preferred != null && order.remove(preferred)) {
+      order.add(0, preferred);
     }
     return failOver(order.iterator(), request);
   }
@@ -210,22 +215,22 @@ public final class ServerGroup implements AutoCloseable {
    */
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     requests.increment();
-    long askedAt = driver.nanoTime();
+    long sentAt = driver.nanoTime();
     return driver
         .send(server, request)
         .map(
             response -> {
               ConsulResponse accepted = accept(server, request, response);
-              blockingWait.onResponse(askedAt, driver.nanoTime());
+              blockingWait.onResponse(sentAt, driver.nanoTime());
               return accepted;
             })
         .recover(
             e -> {
-              boolean early = driver.nanoTime() - askedAt < request.deadline().toNanos();
+              boolean early = driver.nanoTime() - sentAt < request.deadline().toNanos();
               if (early && request.waitsForChange()) {
-                blockingWait.onCut(askedAt, driver.nanoTime());
+                blockingWait.onCut(sentAt, driver.nanoTime());
               }
-              throw noted(server, request, e);
+              throw recordFailure(server, request, e);
             });
   }
 
@@ -252,7 +257,8 @@ public final class ServerGroup implements AutoCloseable {
     return response;
   }
 
-  private ConsulException noted(ConsulAddress server, ConsulRequest request, ConsulException e) {
+  private ConsulException recordFailure(
+      ConsulAddress server, ConsulRequest request, ConsulException e) {
     if (isServersFault(e)) {
       onFailure(server, e);
     }
@@ -262,7 +268,7 @@ public final class ServerGroup implements AutoCloseable {
     return e;
   }
 
-  /** Whether every write of this process would fail now, whatever it contains. */
+  /** Returns whether this failure means that every write of this process would fail now. */
   private synchronized boolean isOutage(ConsulException e) {
     long now = driver.nanoTime();
     String text = String.valueOf(e.getMessage());
@@ -273,8 +279,8 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Runs the listener when a request succeeds after an outage: of all servers, of the leader, or of
-   * this process's token. It must not block.
+   * Runs the listener when a request succeeds after an outage. In an outage no server is reachable,
+   * there is no leader, or this process's token is unknown. The listener must not block.
    */
   public Subscription onRecovery(Runnable listener) {
     recoveryListeners.add(listener);
@@ -285,17 +291,17 @@ public final class ServerGroup implements AutoCloseable {
    * Sends a forwarded request to this server only, and blocks while the reader reads the response,
    * whatever its status.
    *
-   * @param unwanted aborts the request when it completes
+   * @param cancellation aborts the request when it completes
    */
   public <T> T stream(
       ConsulAddress server,
       WireRequest request,
-      CompletableFuture<?> unwanted,
+      CompletableFuture<?> cancellation,
       ResponseReader<T> reader)
       throws ConsulException {
     requests.increment();
     StreamedResponse response = requireNonNull(transport).open(server, request);
-    unwanted.whenComplete((value, failure) -> response.close());
+    cancellation.whenComplete((value, failure) -> response.close());
     try {
       return response.read(
           (status, headers, body) -> {
@@ -318,7 +324,7 @@ public final class ServerGroup implements AutoCloseable {
     return new ConsulException(kind, text + ": " + response.reason());
   }
 
-  /** Whether another server may succeed where one failed in this way. */
+  /** Returns whether another server may succeed where one has failed in this way. */
   public static boolean mayWorkElsewhere(ConsulException e) {
     return switch (e.kind()) {
       case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
@@ -326,7 +332,7 @@ public final class ServerGroup implements AutoCloseable {
     };
   }
 
-  /** Whether the server itself, not the cluster behind it or the request, is at fault. */
+  /** Returns whether the fault lies with the server, and not with its cluster or the request. */
   private static boolean isServersFault(ConsulException e) {
     return e.kind() == Kind.UNREACHABLE
         || e.kind() == Kind.BAD_RESPONSE
@@ -338,7 +344,10 @@ public final class ServerGroup implements AutoCloseable {
     return order(other).get(0);
   }
 
-  /** The available servers in random order; if there is none, the next to become available. */
+  /**
+   * Returns the available servers in random order, with the given one last. If none is available,
+   * returns only the server that becomes available next.
+   */
   public synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
     long now = driver.nanoTime();
     List<ConsulAddress> usable = new ArrayList<>();
@@ -402,8 +411,8 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Consul rejects a body with an unknown field and names the field. This records it, so that later
-   * requests omit it.
+   * Records the field that a failure names as unknown, so that later requests omit it. Consul
+   * rejects a body with an unknown field, and names the field in the error.
    *
    * @return whether to retry without the field
    */
@@ -416,7 +425,7 @@ public final class ServerGroup implements AutoCloseable {
     return true;
   }
 
-  /** Leaves a field out from now on. */
+  /** Omits a field from all later requests. */
   public synchronized void dropField(String field) {
     if (unknownFields.add(field)) {
       log.warn("the Consul servers do not support the field {}; omitting it", field);
@@ -427,7 +436,7 @@ public final class ServerGroup implements AutoCloseable {
     return !unknownFields.contains(field);
   }
 
-  /** The timeout of a non-blocking request. */
+  /** Returns the timeout of a non-blocking request. */
   public Duration requestDeadline() {
     return config.requestTimeout();
   }

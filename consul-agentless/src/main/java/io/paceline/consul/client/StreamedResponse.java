@@ -121,7 +121,7 @@ final class StreamedResponse implements AutoCloseable {
       throw new IOException(failure);
     }
     if (nanos <= 0) {
-      throw new IOException(new ConsulException(Kind.UNREACHABLE, exchange.silence()));
+      throw new IOException(new ConsulException(Kind.UNREACHABLE, exchange.timeoutMessage()));
     }
     try {
       TimeUnit.NANOSECONDS.timedWait(this, nanos);
@@ -136,7 +136,7 @@ final class StreamedResponse implements AutoCloseable {
     notifyAll();
   }
 
-  /** The event loop's side. */
+  /** Runs on the event loop, and queues what arrives. */
   private final class Arrivals implements Exchange.Receiver {
     @Override
     public void onHead(HttpResponse response, Exchange from) {
@@ -168,7 +168,7 @@ final class StreamedResponse implements AutoCloseable {
     }
   }
 
-  /** The reader's side. */
+  /** Runs on the reader's thread, and takes the body from the queue. */
   private final class Body extends InputStream {
     @Override
     public int read() throws IOException {

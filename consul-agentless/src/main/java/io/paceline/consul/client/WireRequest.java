@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request as the transport sends it: one of this process, or a forwarded one.
+ * A request in the form in which the transport sends it. It is either this process's own or a
+ * forwarded one.
  *
- * @param target path and query, escaped
- * @param token absent for this process's own token
- * @param deadline for the whole exchange; in {@link Pool#FORWARDED} for the response's headers and
- *     for each read of its body
+ * @param target the escaped path and query
+ * @param token the ACL token, or empty to use this process's token
+ * @param deadline the timeout of the whole exchange. In {@link Pool#FORWARDED}, it applies
+ *     separately to the response's headers and to each read of the body
  */
 public record WireRequest(
     String method,
@@ -37,7 +38,7 @@ public record WireRequest(
       this.connections = connections;
     }
 
-    /** The limit for each server. */
+    /** Returns the maximum number of connections to each server. */
     public int connections() {
       return connections;
     }

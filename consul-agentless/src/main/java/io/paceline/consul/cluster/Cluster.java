@@ -9,28 +9,25 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The gossip cluster beside Consul, as far as merging, registering and reaping need it. {@code
+ * The view of the gossip cluster that merging, registering and reaping need. {@code
  * GossipCluster.of(node)} provides it. Thread-safe; no method blocks.
  */
 public interface Cluster {
-  /** The name of the local member. */
+  /** Returns the name of the local member. */
   String localName();
 
-  /** All known members, the local one included. */
+  /** Returns all known members, including the local one. */
   List<ClusterMember> members();
 
-  /** The member of this name, if it is known. */
+  /** Returns the member with the given name, if it is known. */
   Optional<ClusterMember> member(String name);
 
-  /**
-   * The listener gets each alive member, then each member that changes, in order and on the
-   * executor.
-   */
+  /** Calls the listener on the executor: first with each alive member, then with each change. */
   Subscription listen(Consumer<ClusterMember> listener, Executor executor);
 
-  /** The services of all members. */
+  /** Returns the catalog of all members' services. */
   ServiceCatalog catalog();
 
-  /** The services of the local member. */
+  /** Returns the registry of the local member's services. */
   ServiceRegistry registry();
 }

@@ -3,27 +3,27 @@ package io.paceline.consul.cluster;
 import io.paceline.validation.Names;
 import java.util.Map;
 
-/** A member of the gossip cluster at one moment, as far as Consul is concerned with it. */
+/** A snapshot of a gossip member, with the properties that the Consul integration needs. */
 public interface ClusterMember {
   /** The tag that names the Consul datacenter a member can write to. */
   String ACCESS_TAG = "pl_c";
 
-  /** Unique in the cluster. */
+  /** Returns the member's name, which is unique in the cluster. */
   String name();
 
-  /** Its Serf tags. */
+  /** Returns the member's Serf tags. */
   Map<String, String> tags();
 
-  /** Its state. */
+  /** Returns the member's status. */
   Status status();
 
-  /** Whether its {@link #ACCESS_TAG} says that it can write to this datacenter of Consul. */
+  /** Returns whether the member's {@link #ACCESS_TAG} names the given Consul datacenter. */
   default boolean hasAccessTo(String datacenter) {
     String announced = tags().get(ACCESS_TAG);
     return announced != null && Names.equal(announced, datacenter);
   }
 
-  /** The state of a member. */
+  /** The status of a member. */
   enum Status {
     /** Alive, suspect or about to leave. */
     ALIVE,

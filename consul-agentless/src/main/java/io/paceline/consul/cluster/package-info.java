@@ -1,4 +1,4 @@
-/** The gossip cluster, as far as the merge, the sync and the reaper need to know it. */
+/** The view of the gossip cluster that the merge, the sync and the reaper need. */
 @NullMarked
 package io.paceline.consul.cluster;
 

@@ -18,7 +18,7 @@ public abstract class ConsulAddress {
   ConsulAddress() {}
 
   /**
-   * An address from its parts.
+   * Creates an address from its parts.
    *
    * @throws IllegalArgumentException if the host or the port is invalid
    */
@@ -32,28 +32,28 @@ public abstract class ConsulAddress {
     return new AutoValue_ConsulAddress(tls, host, port);
   }
 
-  /** Whether to use HTTPS. */
+  /** Returns whether to use HTTPS. */
   public abstract boolean tls();
 
-  /** A name or an IP address, without brackets. */
+  /** Returns the host name or IP address, without brackets. */
   public abstract String host();
 
-  /** The port, 1 to 65535. */
+  /** Returns the port, from 1 to 65535. */
   public abstract int port();
 
   /**
    * Parses {@code [http[s]://]HOST[:PORT]}. The part after the scheme may have any form of {@link
    * HostAndPort}.
    *
-   * @throws IllegalArgumentException naming the text and what is wrong with it
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static ConsulAddress parse(String text) {
     return parse(text, HTTP_PORT, HTTPS_PORT);
   }
 
-  /** Parses an address with other default ports. */
+  /** Parses an address like {@link #parse(String)}, but with the given default ports. */
   public static ConsulAddress parse(String text, int httpPort, int httpsPort) {
-    if (text.contains("@")) { // the other messages quote the text
+    if (text.contains("@")) { // checked first, because the other error messages quote the text
       throw new IllegalArgumentException(
           "an address of Consul must not contain a user name or a password");
     }
@@ -66,7 +66,7 @@ public abstract class ConsulAddress {
     return of(tls, server.host(), server.port());
   }
 
-  /** The address as a URL prefix, with an IPv6 address in brackets. */
+  /** Returns the address as a URL prefix. An IPv6 address is enclosed in brackets. */
   @Override
   public final String toString() {
     return (tls() ? HTTPS : HTTP) + HostAndPort.of(host(), port());

@@ -8,12 +8,12 @@ import java.util.List;
 /** Which services a catalog follows in Consul, and how fresh they have to be. Immutable. */
 @AutoValue
 public abstract class ConsulCatalogConfig {
-  /** Stale reads of the services that are looked up or watched. */
+  /** The default configuration: stale reads of the services that are looked up or watched. */
   public static final ConsulCatalogConfig DEFAULT = builder().build();
 
   ConsulCatalogConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_ConsulCatalogConfig.Builder()
         .consistency(ReadConsistency.STALE)
@@ -23,7 +23,7 @@ public abstract class ConsulCatalogConfig {
         .idle(Duration.ofMinutes(10));
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
   /** See {@link Builder#consistency}. */
@@ -41,24 +41,29 @@ public abstract class ConsulCatalogConfig {
   /** See {@link Builder#idle}. */
   public abstract Duration idle();
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@link ConsulCatalogConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * The consistency of reads. The default, {@code STALE} (Consul: {@code allow_stale}), works
-     * without a leader. The other modes fail then, and the last known state is served.
+     * Sets the consistency mode of reads. The default, {@code STALE} (Consul: {@code allow_stale}),
+     * works without a leader. The other modes fail without a leader, and the catalog then serves
+     * the last known state.
      */
     public abstract Builder consistency(ReadConsistency value);
 
     /**
-     * The age at which a view counts as stale, at least 1 s; it is still served. A server that is
-     * frozen or cut off from the leader is left within this time. Default: 30 s.
+     * Sets the age at which a view is marked stale; it is still served. Within this time, the
+     * catalog also switches away from a server that is frozen or cut off from the leader. The
+     * minimum is 1 s. Default: 30 s.
      */
     public abstract Builder maxStale(Duration value);
 
-    /** The services that are followed from the start until the catalog is closed. Default: none. */
+    /**
+     * Sets the services that are followed from the start until the catalog is closed. Default:
+     * none.
+     */
     public Builder services(String... value) {
       return services(List.of(value));
     }
@@ -66,20 +71,20 @@ public abstract class ConsulCatalogConfig {
     abstract Builder services(List<String> value);
 
     /**
-     * Whether to follow every service and node from the start. A server then sends the whole
-     * catalog after every change. Default: no.
+     * Sets whether to follow every service and node from the start. A server then sends the whole
+     * catalog after every change. Default: false.
      */
     public abstract Builder followAll(boolean value);
 
-    /** How long a service without a watch is followed after its last lookup. Default: 10 min. */
+    /** Sets how long an unwatched service is followed after its last lookup. Default: 10 min. */
     public abstract Builder idle(Duration value);
 
     abstract ConsulCatalogConfig autoBuild();
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException naming the setting that is invalid
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public ConsulCatalogConfig build() {
       ConsulCatalogConfig config = autoBuild();

@@ -12,18 +12,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/** Which Consul servers to connect to, and how. Immutable; its text omits the token's secret. */
+/**
+ * Which Consul servers to connect to, and how. Immutable; {@code toString} omits the token's
+ * secret.
+ */
 @AutoValue
 public abstract class ConsulConfig {
   ConsulConfig() {}
 
-  /** The defaults; see {@link #builder}. */
+  /** Returns the default configuration for the given servers. See {@link #builder}. */
   public static ConsulConfig of(String... servers) {
     return builder(servers).build();
   }
 
   /**
-   * A builder for these servers.
+   * Returns a builder for the given servers, with the default settings.
    *
    * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
    */
@@ -37,10 +40,10 @@ public abstract class ConsulConfig {
         .bodyBytesMax(32 << 20);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** The configured servers. Server discovery never removes them. */
+  /** Returns the configured servers. Server discovery never removes them. */
   public abstract List<ConsulAddress> servers();
 
   /** See {@link Builder#token}. */
@@ -65,8 +68,8 @@ public abstract class ConsulConfig {
   public abstract int bodyBytesMax();
 
   /**
-   * The IP address from which this host reaches the servers. It may block to resolve their names,
-   * and sends nothing to them.
+   * Returns the local IP address from which this host reaches the servers. This method may block to
+   * resolve their names, but sends nothing to them.
    *
    * @throws IOException if there is no route to any of them
    */
@@ -84,7 +87,7 @@ public abstract class ConsulConfig {
     throw failure;
   }
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@link ConsulConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -92,50 +95,52 @@ public abstract class ConsulConfig {
     abstract Builder servers(List<ConsulAddress> value);
 
     /**
-     * The ACL token of this process's own requests. It is sent in a header. See {@link
-     * ConsulToken#following} for its rotation. Default: none.
+     * Sets the ACL token for this process's own requests. It is sent in a header. To rotate it, see
+     * {@link ConsulToken#following}. Default: none.
      */
     public abstract Builder token(ConsulToken value);
 
     /**
-     * Trust and client certificate for {@code https} addresses. Host names are always verified.
-     * Default: the JVM's context.
+     * Sets the trusted authorities and the client certificate for {@code https} addresses. Host
+     * names are always verified. Default: the JVM's context.
      */
     public abstract Builder tls(SSLContext value);
 
     /**
-     * The name that the servers' certificates must have, such as {@code server.dc1.consul} from
-     * {@code consul tls cert create}. Default: the host of each address.
+     * Sets the name that the servers' certificates must have, such as {@code server.dc1.consul}
+     * from {@code consul tls cert create}. Default: the host of each address.
      */
     public abstract Builder tlsServerName(String value);
 
-    /** The timeout for opening a connection or leasing one from the pool. Default: 2 s. */
+    /** Sets the timeout for opening a connection or leasing one from the pool. Default: 2 s. */
     public abstract Builder connectTimeout(Duration value);
 
     /**
-     * The timeout of a complete non-blocking request. A server holds a write for up to 7 s while it
-     * waits for a leader, so a shorter timeout can abort writes that would succeed. Default: 10 s.
+     * Sets the timeout of a complete non-blocking request. A server holds a write for up to 7 s
+     * while it waits for a leader, so a shorter timeout can abort writes that would succeed.
+     * Default: 10 s.
      */
     public abstract Builder requestTimeout(Duration value);
 
     /**
-     * How long a server holds a blocking query (Consul: {@code wait}), at most 10 min. A catalog
-     * shortens it by itself if a proxy ends requests earlier. Default: 5 min, as in Consul.
+     * Sets how long a server holds a blocking query (Consul: {@code wait}), at most 10 min. A
+     * catalog shortens it automatically if a proxy ends requests earlier. Default: 5 min, as in
+     * Consul.
      */
     public abstract Builder blockingQueryWait(Duration value);
 
     /**
-     * The longest response that is buffered, at least 1,024 bytes; 1,000 instances take about 2 MB.
-     * Default: 32 MiB.
+     * Sets the maximum size of a buffered response, which must be at least 1,024 bytes. A response
+     * with 1,000 instances takes about 2 MB. Default: 32 MiB.
      */
     public abstract Builder bodyBytesMax(int value);
 
     abstract ConsulConfig autoBuild();
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException naming the setting that is invalid
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public ConsulConfig build() {
       ConsulConfig config = autoBuild();

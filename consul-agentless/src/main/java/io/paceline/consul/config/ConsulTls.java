@@ -8,20 +8,22 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * Keys and trust from the PEM files that {@code consul tls} writes, for {@link
- * ConsulConfig.Builder#tls}. Host names are always verified. New connections use replaced files
- * within a second; while these are incomplete or invalid, the previous ones stay in use.
+ * Loads the PEM files that {@code consul tls} writes into a context for {@link
+ * ConsulConfig.Builder#tls}. Host names are always verified.
+ *
+ * <p>If the files are replaced, new connections use them within a second. While the new files are
+ * incomplete or invalid, the previous ones stay in use.
  */
 @AutoValue
 public abstract class ConsulTls {
   ConsulTls() {}
 
-  /** A builder with the JVM's authorities and no client certificate. */
+  /** Returns a builder that trusts the JVM's authorities and has no client certificate. */
   public static Builder builder() {
     return new AutoValue_ConsulTls.Builder();
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
   /** See {@link Builder#caFile}. */
@@ -34,9 +36,9 @@ public abstract class ConsulTls {
   public abstract Optional<Path> keyFile();
 
   /**
-   * Reads the files.
+   * Reads the files and returns a TLS context that uses them.
    *
-   * @throws IOException naming the file that is unreadable or invalid
+   * @throws IOException if a file is unreadable or invalid
    */
   public SSLContext context() throws IOException {
     Path trusted = caFile().orElse(null);
@@ -47,30 +49,30 @@ public abstract class ConsulTls {
     return files.context();
   }
 
-  /** Collects the files. Not thread-safe. */
+  /** A builder for {@link ConsulTls}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * The authorities to trust, one or more certificates (Consul: {@code ca_file}). Default: the
-     * JVM's.
+     * Sets the file with the certificates of the trusted authorities (Consul: {@code ca_file}).
+     * Default: the JVM's trust store.
      */
     public abstract Builder caFile(Path value);
 
     /**
-     * The client's certificate, optionally with its chain, for servers with {@code verify_incoming}
-     * (Consul: {@code cert_file}). Default: none.
+     * Sets the file with the client's certificate, optionally with its chain, for servers with
+     * {@code verify_incoming} (Consul: {@code cert_file}). Default: none.
      */
     public abstract Builder certificateFile(Path value);
 
-    /** The private key of the client's certificate (Consul: {@code key_file}). Default: none. */
+    /** Sets the file with the client's private key (Consul: {@code key_file}). Default: none. */
     public abstract Builder keyFile(Path value);
 
     abstract ConsulTls autoBuild();
 
     /**
-     * The settings. No file is read before {@link ConsulTls#context}.
+     * Builds the settings. The files are not read until {@link ConsulTls#context} is called.
      *
      * @throws IllegalArgumentException if only one of certificate and key is set
      */

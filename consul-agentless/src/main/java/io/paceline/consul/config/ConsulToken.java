@@ -12,7 +12,10 @@ import java.util.function.Supplier;
  * or in URLs, which proxies and servers log.
  */
 public final class ConsulToken {
-  /** Consul's anonymous token. Without any token, a server would apply its own default token. */
+  /**
+   * Consul's anonymous token. To a request without any token, a server applies its own default
+   * token.
+   */
   public static final ConsulToken ANONYMOUS = new ConsulToken(() -> "anonymous");
 
   /** No token. */
@@ -25,10 +28,10 @@ public final class ConsulToken {
   }
 
   /**
-   * The token with this secret ID.
+   * Returns the token with the given secret ID.
    *
-   * @throws IllegalArgumentException if it is not a valid header value; the message omits the
-   *     secret
+   * @throws IllegalArgumentException if the secret is not a valid header value. The message omits
+   *     the secret
    */
   public static ConsulToken of(String secret) {
     if (secret.isEmpty() || secret.chars().anyMatch(c -> c <= ' ' || c > '~')) {
@@ -38,9 +41,9 @@ public final class ConsulToken {
   }
 
   /**
-   * A token that can be rotated: each request uses the supplier's current one.
+   * Returns a token that can be rotated: each request uses the supplier's current token.
    *
-   * @param current is called by many threads; it must be fast and must not throw
+   * @param current supplies the token. Many threads call it; it must be fast and must not throw
    */
   public static ConsulToken following(Supplier<ConsulToken> current) {
     requireNonNull(current, "current");
@@ -48,8 +51,9 @@ public final class ConsulToken {
   }
 
   /**
-   * The token that a registry has for a service, which is {@link #NONE} if it has none. After the
-   * service is deregistered it stays the last one, for the removal from Consul.
+   * Returns a token that follows the one that a registry holds for a service. It is empty, like
+   * {@link #NONE}, if the service has no token. After the service is deregistered, it keeps its
+   * last value, which is needed to remove the service from Consul.
    */
   public static ConsulToken ofService(ServiceRegistry registry, String id) {
     AtomicReference<String> last = new AtomicReference<>("");
@@ -64,12 +68,14 @@ public final class ConsulToken {
     return new ConsulToken(current);
   }
 
-  /** Whether this is a token, unlike {@link #NONE}. */
+  /** Returns whether this token has a secret, which {@link #NONE} does not. */
   public boolean isPresent() {
     return !secret().isEmpty();
   }
 
-  /** The secret ID, for the header only; empty for {@link #NONE}. */
+  /**
+   * Returns the secret ID, which is empty for {@link #NONE}. Use it only for the request header.
+   */
   public String secret() {
     return secret.get();
   }

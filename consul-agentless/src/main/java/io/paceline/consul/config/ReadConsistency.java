@@ -2,10 +2,10 @@ package io.paceline.consul.config;
 
 /** Consul's consistency modes for reads. */
 public enum ReadConsistency {
-  /** Answered by the leader, from its lease: an error while there is no leader. */
+  /** The leader responds, relying on its lease. A read fails while there is no leader. */
   DEFAULT,
-  /** Answered by whichever server is asked, even without a leader. */
+  /** Any server responds, even while there is no leader. */
   STALE,
-  /** Answered by the leader after it asked a quorum: one more round trip. */
+  /** The leader responds after confirming its leadership with a quorum, which adds a round trip. */
   CONSISTENT
 }

@@ -15,12 +15,12 @@ public abstract class RegistrationConfig {
 
   RegistrationConfig() {}
 
-  /** The defaults; see {@link #builder}. */
+  /** Returns the default configuration for the given member and address. See {@link #builder}. */
   public static RegistrationConfig of(String member, String address) {
     return builder(member, address).build();
   }
 
-  /** A builder for this {@link #member()} at this {@link #address()}. */
+  /** Returns a builder with the given {@link #member()} and {@link #address()}. */
   public static Builder builder(String member, String address) {
     return new AutoValue_RegistrationConfig.Builder()
         .member(member)
@@ -33,16 +33,16 @@ public abstract class RegistrationConfig {
         .skipLeaveOnInterrupt(false);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
   /**
-   * The name of this process: unique in the datacenter, and the same after a restart. With gossip,
-   * the member's name.
+   * Returns the name of this process. It must be unique in the datacenter, and stay the same after
+   * a restart. With gossip, it is the member's name.
    */
   public abstract String member();
 
-  /** The IP address or host name of the node. */
+  /** Returns the IP address or host name of the node. */
   public abstract String address();
 
   /** See {@link Builder#prefix}. */
@@ -66,71 +66,76 @@ public abstract class RegistrationConfig {
   /** See {@link Builder#lanPoolNode}. */
   public abstract Optional<String> lanPoolNode();
 
-  /** The name of the node in Consul's catalog. */
+  /** Returns the name of the node in Consul's catalog. */
   public String node() {
     return lanPoolNode().isPresent() ? member() : NodeIdentity.of(prefix(), member()).name();
   }
 
-  /** The ID of the node in Consul's catalog. */
+  /** Returns the ID of the node in Consul's catalog. */
   public String nodeId() {
     return lanPoolNode().orElseGet(() -> NodeIdentity.of(prefix(), member()).id());
   }
 
-  /** The ID of the node check that turns critical when this process fails. */
+  /** Returns the ID of the node check that turns critical when this process fails. */
   public String livenessCheck() {
     return lanPoolNode().isPresent() ? NodeIdentity.SERF_HEALTH : NodeIdentity.livenessId(member());
   }
 
-  /** The name of the session that keeps the node alive outside the LAN pool. */
+  /** Returns the name of the session that keeps the node alive outside the LAN pool. */
   public String sessionName() {
     return NodeIdentity.sessionName(member());
   }
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@link RegistrationConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     abstract Builder member(String value);
 
-    /** The first address of the node; see {@code AgentlessRegistration.moveTo}. */
+    /**
+     * Sets the initial address of the node. {@code AgentlessRegistration.moveTo} changes it later.
+     */
     public abstract Builder address(String value);
 
     /**
-     * The prefix of the node's name, the same for all members of a cluster. Default: {@code
-     * paceline}.
+     * Sets the prefix of the node's name. It must be the same for all members of a cluster.
+     * Default: {@code paceline}.
      */
     public abstract Builder prefix(String value);
 
-    /** The cluster whose processes may mark this node critical if it fails. Default: empty. */
+    /**
+     * Sets the name of the cluster whose processes may mark this node critical if it fails.
+     * Default: empty.
+     */
     public abstract Builder cluster(String value);
 
-    /** Node meta, at most 56 pairs. {@link #build} copies the map. */
+    /** Sets the node's metadata, at most 56 pairs. {@link #build} copies the map. */
     public abstract Builder nodeMeta(Map<String, String> value);
 
     /**
-     * The TTL of the session that shows that this process runs. Consul ends the session twice this
-     * time after its last renewal, and the process then counts as failed. Servers require 10 s or
-     * more by default. Default: 25 s.
+     * Sets the TTL of the session that shows that this process is running. Consul ends the session
+     * when twice the TTL has passed since its last renewal, and the process then counts as failed.
+     * Servers require 10 s or more by default. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
 
     /**
-     * How many processes may register at the same time. Writes are spread over 10 ms for each.
-     * Default: 100.
+     * Sets how many processes may register at the same time. Writes are spread over 10 ms per
+     * process, so that they do not all reach the leader at once. Default: 100.
      */
     public abstract Builder expectedProcesses(int value);
 
     /**
-     * Whether {@code AgentlessRegistration.onInterrupt} keeps the node in the catalog, for a quick
-     * restart. Default: no.
+     * Sets whether {@code AgentlessRegistration.onInterrupt} keeps the node in the catalog, for a
+     * quick restart. Default: false.
      */
     public abstract Builder skipLeaveOnInterrupt(boolean value);
 
     /**
-     * For a member of Consul's LAN pool: the ID of its node, from its tag {@code id}. The servers
-     * keep that node and its {@code serfHealth}; prefix, cluster, node meta and session TTL are
-     * ignored.
+     * Sets the ID of the node, for a member of Consul's LAN pool. The ID is the member's tag {@code
+     * id}. The servers maintain such a node and its {@code serfHealth} check, so the prefix, the
+     * cluster, the node metadata and the session TTL are ignored.
      */
     public abstract Builder lanPoolNode(String value);
 
@@ -139,9 +144,9 @@ public abstract class RegistrationConfig {
     abstract RegistrationConfig autoBuild();
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException naming the setting that is invalid
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public RegistrationConfig build() {
       RegistrationConfig config =

@@ -1,11 +1,14 @@
 package io.paceline.consul.config;
 
-/** Where the instances in the catalog of a member that uses Consul come from. */
+/** Selects where a member that uses Consul gets the instances in its catalog from. */
 public enum ServiceSource {
-  /** They come only from gossip. */
+  /** Instances come only from gossip. */
   GOSSIP,
-  /** They come only from Consul. */
+  /** Instances come only from Consul. */
   CONSUL,
-  /** A service that Consul knows comes from Consul, unless it is merged; others from gossip. */
+  /**
+   * A service that Consul knows comes from Consul, and any other service from gossip. A service
+   * that is configured to be merged has the instances of both.
+   */
   BOTH
 }

@@ -1,7 +1,4 @@
-/**
- * What an application gives to the parts of {@code io.paceline.consul}: addresses, credentials and
- * settings.
- */
+/** The configuration of {@code io.paceline.consul}: addresses, credentials and settings. */
 @NullMarked
 package io.paceline.consul.config;
 

@@ -26,7 +26,10 @@ public final class GossipCluster implements Cluster {
     this.node = node;
   }
 
-  /** The cluster of a node that the caller closes. */
+  /**
+   * Returns a view of the given node's cluster. The caller remains responsible for closing the
+   * node.
+   */
   public static Cluster of(GossipNode node) {
     return new GossipCluster(node);
   }

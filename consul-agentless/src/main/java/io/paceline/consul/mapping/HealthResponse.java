@@ -22,18 +22,20 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The instances in a response of {@code /v1/health/service/:name}, without their indexes. */
-public final class HealthAnswer {
-  private static final Logger log = LoggerFactory.getLogger(HealthAnswer.class);
+/**
+ * Decodes the instances in a response of {@code /v1/health/service/:name}, without their indexes.
+ */
+public final class HealthResponse {
+  private static final Logger log = LoggerFactory.getLogger(HealthResponse.class);
 
-  /** More instances of one service than any DNS answer or load balancer takes. */
+  /** The limit on the instances in a response. It is more than DNS or a load balancer can use. */
   public static final int INSTANCES_MAX = 100_000;
 
-  private HealthAnswer() {}
+  private HealthResponse() {}
 
-  public static List<ServiceEntry> parse(String answer) throws ConsulException {
+  public static List<ServiceEntry> parse(String body) throws ConsulException {
     try {
-      return read(new JsonReader(new StringReader(answer)));
+      return read(new JsonReader(new StringReader(body)));
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
     }
@@ -55,7 +57,10 @@ public final class HealthAnswer {
     return entries;
   }
 
-  /** Consul validates little. One invalid instance must not hide the others. */
+  /**
+   * Adds the entry unless it is invalid. Consul validates little, and one invalid instance must not
+   * hide the others.
+   */
   public static void addIfValid(HealthEntryJson json, List<ServiceEntry> entries) {
     try {
       entries.add(entry(json));
@@ -71,8 +76,8 @@ public final class HealthAnswer {
   }
 
   /**
-   * Places an instance from Consul's catalog on its node. Its {@link Origin} counts only on the
-   * node of a member: on other nodes, any client of Consul's agent writes the meta.
+   * Places an instance from Consul's catalog on its node. Its {@link Origin} is trusted only on a
+   * member's node. On other nodes, any client of Consul's agent can write the metadata.
    */
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {

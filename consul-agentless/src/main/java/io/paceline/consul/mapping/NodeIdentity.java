@@ -15,7 +15,7 @@ import java.util.UUID;
  * protects neither: another node of the same name would be overwritten silently.
  *
  * @param name a DNS label, so that {@code NAME.node.consul} works
- * @param id a UUID, of version 5 (RFC 9562) of the name unless it is given
+ * @param id a UUID; by default the version 5 UUID (RFC 9562) of the name
  */
 public record NodeIdentity(String name, String id) {
   public static final String DEFAULT_PREFIX = "paceline";
@@ -27,7 +27,10 @@ public record NodeIdentity(String name, String id) {
   private static final int LABEL_MAX = 63;
   private static final int HASH_DIGITS = 8;
 
-  /** The node of a member. A hash distinguishes names that would map to the same DNS label. */
+  /**
+   * Returns the identity of a member's node. A hash distinguishes names that would map to the same
+   * DNS label.
+   */
   public static NodeIdentity of(String prefix, String member) {
     requireValidPrefix(prefix);
     String plain = prefix + "-" + member;
@@ -47,17 +50,17 @@ public record NodeIdentity(String name, String id) {
     }
   }
 
-  /** The ID of the node check that turns critical when the member fails. */
+  /** Returns the ID of the node check that turns critical when the member fails. */
   public static String livenessId(String member) {
     return member + ":liveness";
   }
 
-  /** The name of the session that a member renews while it runs. */
+  /** Returns the name of the session that a member renews while it runs. */
   public static String sessionName(String member) {
     return member + ":session";
   }
 
-  /** The incarnation in a node's meta; 0 if it has none. */
+  /** Returns the incarnation in a node's metadata, or 0 if it has none. */
   public static long incarnation(Map<String, String> nodeMeta) {
     String text = nodeMeta.getOrDefault("incarnation", "");
     return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries in Consul's service meta what an instance has and Consul does not know: transport, zone,
- * draining, warm-up, TXT attributes. What is at its default is not written, so that an instance
- * without any of it looks as if no Paceline were there.
+ * Stores the properties of an instance that Consul has no field for in Consul's service metadata:
+ * transport, zone, draining, warm-up and TXT attributes. Default values are not written, so an
+ * instance that uses none of them looks like any other Consul instance.
  *
  * <pre>
  * paceline-transport  udp
@@ -39,7 +39,7 @@ public final class ServiceMeta {
   private static final String WARM_UP = PREFIX + "warm-up";
   private static final String TXT = PREFIX + "txt-";
 
-  /** Consul's bounds for service meta. */
+  /** Consul's limits for service metadata. */
   private static final int PAIRS_MAX = 64;
 
   private static final int KEY_MAX = 128;
@@ -48,9 +48,9 @@ public final class ServiceMeta {
   private ServiceMeta() {}
 
   /**
-   * The meta to register.
+   * Returns the metadata to register for an instance.
    *
-   * @throws IllegalArgumentException if it breaks Consul's rules
+   * @throws IllegalArgumentException if the metadata breaks Consul's rules
    */
   public static Map<String, String> write(ServiceInstance instance) {
     Map<String, String> meta = new LinkedHashMap<>(instance.meta());
@@ -97,9 +97,11 @@ public final class ServiceMeta {
   }
 
   /**
-   * The instance of a server's response with what its meta carries, still without node and checks.
+   * Converts a service in a server's response, including the properties in its metadata. The
+   * builder still lacks the node and the checks.
    *
-   * @throws IllegalArgumentException here or from the builder, if the catalog's model rejects it
+   * @throws IllegalArgumentException if the service is not a valid instance. The builder may throw
+   *     it too
    */
   public static ServiceInstance.Builder toInstance(ServiceJson service) {
     ServiceInstance.Builder instance = service.toInstance();

@@ -23,7 +23,7 @@ final class AwaitedCopies {
     }
   }
 
-  /** Returns whether the copy of a service is missing, and has not been for long. */
+  /** Returns whether the copy of a service is missing, and lookups should still wait for it. */
   boolean isPending(String service) {
     ExpectedAnswer copy = copies.get(service);
     return copy != null && copy.isPending();

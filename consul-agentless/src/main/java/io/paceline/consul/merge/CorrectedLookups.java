@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Omits outdated copies from the results of prepared queries, as from the catalog (rule A2). The
- * other lookups are passed on: they ask for a node, or for a datacenter that gossip does not know.
+ * Removes outdated copies from the results of prepared queries, as the merge does for the catalog
+ * (rule A2). The other lookups are forwarded unchanged: they ask for a node, or for a datacenter
+ * that gossip does not know.
  */
 final class CorrectedLookups implements ForwardedLookups {
   private final ForwardedLookups consul;

@@ -24,8 +24,8 @@ public record InstanceIdentity(Optional<String> member, String key) {
    * Returns the identity of an entry in Consul's catalog.
    *
    * @param cluster identifies this cluster's nodes in Consul
-   * @param inPool whether a node of Consul's is a member of this cluster, which is Consul's own LAN
-   *     pool then
+   * @param inPool tests whether a Consul node is a member of this cluster, which happens only if
+   *     the cluster is Consul's own LAN pool
    */
   public static InstanceIdentity ofConsul(
       ServiceEntry entry, String cluster, Predicate<String> inPool) {
@@ -52,8 +52,8 @@ public record InstanceIdentity(Optional<String> member, String key) {
         Optional.of(member), "gossip:" + member + ":" + entry.instance().id());
   }
 
-  /** Whether this member says that it is an agent of Consul's LAN pool, or acts as one. */
-  public static boolean isOfPool(ClusterMember member) {
+  /** Returns whether the member's tags mark it as an agent or a server of Consul's LAN pool. */
+  public static boolean isInLanPool(ClusterMember member) {
     String role = member.tags().getOrDefault("role", "");
     return role.equals("node") || role.equals("consul");
   }

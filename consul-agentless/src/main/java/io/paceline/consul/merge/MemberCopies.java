@@ -29,11 +29,12 @@ import java.util.function.Predicate;
 
 /**
  * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
- * (rule A2). A copy is behind for as long as its owner cannot write to Consul. Gossip only
- * withdraws instances from an answer: Consul's ACLs decide which ones it may have. Thread-safe.
+ * (rule A2). A copy lags behind for as long as its owner cannot write to Consul. Gossip can only
+ * remove instances from Consul's result and never adds one, because Consul's ACLs decide which
+ * instances a service may have. Thread-safe.
  */
 final class MemberCopies {
-  /** No denial: the query might have failed over if Consul had known. */
+  /** An emptied result is unknown, not absent: Consul might have failed over if it had known. */
   private static final Freshness ALL_ENDED =
       Cause.NOT_WRITTEN.unknown(
           "the prepared query has selected only instances that gossip contradicts");
@@ -43,9 +44,7 @@ final class MemberCopies {
   private final String cluster;
   private final MemberHistory history;
 
-  /**
-   * @param cluster identifies this cluster's records in Consul
-   */
+  /** Creates a comparison. The name of the cluster identifies its nodes in Consul. */
   MemberCopies(
       CatalogSnapshot gossip,
       Function<String, Optional<ClusterMember>> members,
@@ -60,7 +59,7 @@ final class MemberCopies {
   /** Returns the identity of an entry of Consul's catalog. */
   InstanceIdentity identityOf(ServiceEntry copy) {
     return InstanceIdentity.ofConsul(
-        copy, cluster, name -> isMember(name, InstanceIdentity::isOfPool));
+        copy, cluster, name -> isMember(name, InstanceIdentity::isInLanPool));
   }
 
   /** Returns the members whose state may matter for the comparison of these two views. */
@@ -74,9 +73,9 @@ final class MemberCopies {
   }
 
   /**
-   * Consul's entries of a service as far as gossip can correct them. An {@linkplain #outdated
-   * outdated} copy turns critical or drains if its original does, and is omitted otherwise. A
-   * critical copy stays, so that monitoring sees it.
+   * Returns Consul's entries of a service, corrected by gossip. An {@linkplain #outdated outdated}
+   * copy turns critical or drains if its original does, and is omitted otherwise. A critical copy
+   * stays, so that monitoring sees it.
    *
    * @return the same view if no copy is outdated
    */
@@ -112,8 +111,9 @@ final class MemberCopies {
   }
 
   /**
-   * The identities of the healthy originals whose copies differ in what callers select by. A
-   * missing copy counts only if no other takes calls, because ACLs may refuse it for good.
+   * Returns the identities of the healthy originals whose copies differ in a property that callers
+   * select by. A missing copy counts only if no other copy takes calls, because ACLs may reject it
+   * permanently.
    *
    * @param copies already {@linkplain #corrected(ServiceView) corrected}
    */
@@ -124,7 +124,7 @@ final class MemberCopies {
       return Set.of();
     }
     Map<String, ServiceEntry> written = byIdentity(copies, this::identityOf);
-    boolean noneTakesCalls = isDenial(copies);
+    boolean noneTakesCalls = hasNoUsableInstance(copies);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
       String key = InstanceIdentity.ofGossip(original).key();
@@ -152,8 +152,8 @@ final class MemberCopies {
   }
 
   /**
-   * Accepts the entries of this service in Consul that gossip knows to take no calls. A copy that
-   * drains like its original is not outdated.
+   * Returns a predicate for Consul's entries of this service that, according to gossip, take no
+   * calls. A copy that drains like its original is not outdated.
    */
   Predicate<ServiceEntry> outdated(String service) {
     Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
@@ -163,8 +163,8 @@ final class MemberCopies {
   }
 
   /**
-   * Accepts the copies whose owner is in gossip, but has no such instance there that takes calls,
-   * or has left the address of the copy.
+   * Returns a predicate for the copies that their owner has withdrawn. The owner is in gossip, but
+   * the original is gone or takes no calls, or the owner has moved to another address.
    */
   private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
@@ -188,18 +188,21 @@ final class MemberCopies {
   }
 
   /**
-   * Whether no copy takes calls, although a member that registers in Consul has such an instance.
+   * Returns whether no copy takes calls, although a member that registers in Consul has an instance
+   * that does.
    */
-  boolean lackWhatMembersHave(ServiceView copies) {
-    return isDenial(copies) && areExpected(copies.service());
+  boolean lacksExpectedInstance(ServiceView copies) {
+    return hasNoUsableInstance(copies) && areExpected(copies.service());
   }
 
   /** Returns whether no instance of the view takes calls. */
-  static boolean isDenial(ServiceView view) {
+  static boolean hasNoUsableInstance(ServiceView view) {
     return view.entries().stream().noneMatch(MemberCopies::takesCalls);
   }
 
-  /** Whether a member has a healthy instance of this service, and registers it in Consul. */
+  /**
+   * Returns whether a member has a healthy instance of this service, and registers it in Consul.
+   */
   boolean areExpected(String service) {
     return gossip.service(service).entries().stream()
         .anyMatch(entry -> takesCalls(entry) && isRegisteredAndHealthy(entry));
@@ -212,9 +215,10 @@ final class MemberCopies {
   }
 
   /**
-   * How certain the correction of Consul's view is. It depends on gossip if a member has crashed,
-   * because it may yet refute that, and if a healthy copy has no original: while gossip is stale,
-   * such a copy is shown although it may have ended.
+   * Returns the freshness of the correction that gossip applies to Consul's view. It depends on
+   * gossip's freshness in two cases. A member that seems to have crashed may still refute that. And
+   * while gossip is stale, a healthy copy without an original is still shown, although its instance
+   * may be gone.
    */
   Freshness freshnessOfCorrection(ServiceView copies) {
     Freshness originals = gossip.service(copies.service()).freshness();
@@ -229,7 +233,9 @@ final class MemberCopies {
     return copies.entries().stream().anyMatch(doubtful) ? originals : Freshness.CURRENT;
   }
 
-  /** The result of a prepared query, which is of one service in one datacenter, corrected. */
+  /**
+   * Returns the corrected result of a prepared query, which covers one service in one datacenter.
+   */
   PreparedQueryResult corrected(PreparedQueryResult result) {
     if (result.entries().isEmpty() || !isInThisDatacenter(result.entries().get(0))) {
       return result;
@@ -264,8 +270,9 @@ final class MemberCopies {
   }
 
   /**
-   * A member that suspects its own network does not know which peers have failed. A failure counts
-   * once the snapshot has it too, which may be older than the list of members.
+   * Returns whether the member has left or failed. A failure counts only while the gossip catalog
+   * is current, because otherwise the local network may be at fault. The snapshot must show the
+   * failure too, because it may be older than the member list.
    */
   private boolean isGone(ClusterMember member) {
     return member.status() == Status.LEFT

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the members were before their present state, as far as it makes their nodes in Consul
- * outdated. One thread updates, and any thread may read.
+ * Remembers the earlier address of each member, and whether it has ever registered in Consul. Both
+ * can make its node in Consul outdated. One thread updates, and any thread may read.
  */
 final class MemberHistory {
   private final Map<String, String> address = new HashMap<>();
@@ -40,11 +40,11 @@ final class MemberHistory {
   }
 
   /**
-   * Returns whether the member had this address before its present one. Any other address of its
-   * node in Consul may be intended.
+   * Returns whether the member has moved away from the given address. Any other address of its node
+   * in Consul may be intentional.
    */
-  boolean hasLeft(String member, String formerly) {
-    return formerly.equals(formerAddress.get(member));
+  boolean hasLeft(String member, String candidate) {
+    return candidate.equals(formerAddress.get(member));
   }
 
   /** Returns whether the member has registered in Consul, even if it now runs without Consul. */

@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Ownership} says which catalog answers for a service. A member's instance of one of
  * Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em> that the
  * member has written to Consul. Gossip knows of a change first, but only Consul has ACLs. So
- * <b>gossip may take an instance out of Consul's answer, but never put one in; where the two differ
- * in any other way for longer than a write takes, the answer is not current</b>. {@link
+ * <b>gossip may take an instance out of Consul's result, but never put one in; where the two differ
+ * in any other way for longer than a write takes, the result is not current</b>. {@link
  * MemberCopies} compares the two, and docs/reference/consul.md has the table of all cases.
  *
- * <p>A source that is away casts doubt only on the names that it may have.
+ * <p>An unreachable source makes only those names stale or unknown that it could have.
  *
  * <p>A merge visits only the services that have changed in a source, and those of the members that
  * have changed. It visits all of them only when the freshness of a whole source changes.
@@ -73,7 +73,7 @@ final class MergeEngine {
   /** The services that the next merge has to visit. */
   private final Set<String> changed = new TreeSet<>(Names.ORDER);
 
-  /** What the builder has of each service that has instances in a source. */
+  /** The view that the builder currently holds of each service that has instances in a source. */
   private final Map<String, ServiceView> shown = new TreeMap<>(Names.ORDER);
 
   /** The services that gossip has, and that Consul is not known to have. */
@@ -90,7 +90,9 @@ final class MergeEngine {
   /** The sum of the versions of both catalogs in the published snapshot. */
   private volatile long mergedVersions = -1;
 
-  /** Creates the engine on any thread, and publishes a snapshot that knows nothing. */
+  /**
+   * Creates the engine on any thread, and publishes an empty snapshot whose freshness is unknown.
+   */
   MergeEngine(
       Cluster peers,
       CatalogSource gossip,
@@ -143,7 +145,9 @@ final class MergeEngine {
     return mergedVersions < gossip.snapshot().version() + consul.snapshot().version();
   }
 
-  /** Returns whether a short wait may make a service known. Any thread may call it. */
+  /**
+   * Returns whether an unknown service may become known after a short wait. Any thread may call it.
+   */
   boolean isAboutToKnow(String service) {
     return firstNames.isPending() || isBehind() || awaited.isPending(service);
   }
@@ -178,8 +182,8 @@ final class MergeEngine {
             inGossip,
             inConsul,
             ownership,
-            withoutVeto(inGossip.freshness()).and(inConsul.freshness()),
-            withoutVeto(inGossip.sourceFreshness())
+            unknownAsPartial(inGossip.freshness()).and(inConsul.freshness()),
+            unknownAsPartial(inGossip.sourceFreshness())
                 .and(inConsul.sourceFreshness())
                 .and(
                     hasNames || ownership.names().isComplete() ? Freshness.CURRENT : OWNER_UNKNOWN),
@@ -188,11 +192,14 @@ final class MergeEngine {
     if (hasNames) {
       firstNames.settle();
     }
-    published.notifyListeners(); // fewer answers may be pending now
+    published.notifyListeners(); // waiting lookups may be able to complete now
   }
 
-  /** A member that cannot find its cluster still has all of Consul's part of the catalog. */
-  private Freshness withoutVeto(Freshness ofGossip) {
+  /**
+   * Turns an unknown gossip catalog into a partial one, unless it is still loading. A member that
+   * cannot find its cluster can still serve Consul's part of the catalog.
+   */
+  private Freshness unknownAsPartial(Freshness ofGossip) {
     return ofGossip.isUnknown() && !Cause.LOADING.explains(ofGossip)
         ? Cause.UNAVAILABLE.partial(startedAt, ofGossip.reason())
         : ofGossip;
@@ -237,85 +244,93 @@ final class MergeEngine {
   }
 
   private void mergeService(String service, MemberCopies copies) {
-    ServiceView ours = originals.service(service);
-    ServiceView theirs = inConsul.service(service);
-    if (nameList != null && !theirs.isEmpty()) {
-      nameList.add(service); // sooner than the next list
+    ServiceView gossipView = originals.service(service);
+    ServiceView consulView = inConsul.service(service);
+    if (nameList != null && !consulView.isEmpty()) {
+      nameList.add(service); // without waiting for the next list of names
     }
     Owner owner = ownership.of(service);
     boolean compared = owner == Owner.CONSUL || owner == Owner.BOTH;
-    byMember.set(service, compared ? copies.owners(ours, theirs) : Set.of());
-    if (compared || ours.isEmpty()) {
+    byMember.set(service, compared ? copies.owners(gossipView, consulView) : Set.of());
+    if (compared || gossipView.isEmpty()) {
       unclaimed.remove(service);
     } else {
       unclaimed.add(service);
     }
     boolean hiddenInGossip = !ownership.showsGossip() && !copies.areExpected(service);
-    if (theirs.isEmpty() && (ours.isEmpty() || hiddenInGossip)) {
+    if (consulView.isEmpty() && (gossipView.isEmpty() || hiddenInGossip)) {
       forget(service);
       return;
     }
     ServiceView merged =
         switch (owner) {
-          case BOTH -> union(ours, theirs, copies);
-          case CONSUL -> corrected(theirs, copies);
-          case GOSSIP -> isConsulAway() ? ours : withDoubt(ours, theirs.freshness());
+          case BOTH -> union(gossipView, consulView, copies);
+          case CONSUL -> corrected(consulView, copies);
+          case GOSSIP ->
+              isConsulUnreachable() ? gossipView : degraded(gossipView, consulView.freshness());
           case UNKNOWN -> ServiceView.of(service, List.of(), OWNER_UNKNOWN);
         };
     show(service, merged);
     awaited.update(
-        service, merged.freshness().equals(NOT_WRITTEN) && theirs.freshness().isCurrent());
+        service, merged.freshness().equals(NOT_WRITTEN) && consulView.freshness().isCurrent());
   }
 
-  /** Consul lacked the name when it was last asked, and cannot be asked whether it has it now. */
-  private boolean isConsulAway() {
+  /**
+   * Returns whether Consul is unreachable, so that a name that it lacked cannot be checked again.
+   */
+  private boolean isConsulUnreachable() {
     Freshness contact = inConsul.sourceFreshness();
     return !contact.isCurrent() && !Cause.NOT_LOADED.explains(contact);
   }
 
-  /** Returns the instances of a shared service. For one that is in both catalogs, gossip wins. */
-  private static ServiceView union(ServiceView ours, ServiceView theirs, MemberCopies copies) {
-    Predicate<ServiceEntry> outdated = copies.outdated(ours.service());
+  /**
+   * Returns the instances of a shared service. If both catalogs have an instance, gossip's wins.
+   */
+  private static ServiceView union(
+      ServiceView gossipView, ServiceView consulView, MemberCopies copies) {
+    Predicate<ServiceEntry> outdated = copies.outdated(gossipView.service());
     Set<String> known = new HashSet<>();
-    ours.entries().forEach(entry -> known.add(InstanceIdentity.ofGossip(entry).key()));
+    gossipView.entries().forEach(entry -> known.add(InstanceIdentity.ofGossip(entry).key()));
     Set<ServiceEntry> both = new TreeSet<>(ServiceView.ORDER);
-    for (ServiceEntry entry : theirs.entries()) {
+    for (ServiceEntry entry : consulView.entries()) {
       if (!outdated.test(entry) && known.add(copies.identityOf(entry).key())) {
         both.add(entry);
       }
     }
-    both.addAll(ours.entries());
+    both.addAll(gossipView.entries());
     return ServiceView.of(
-        ours.service(), List.copyOf(both), ours.freshness().and(theirs.freshness()));
+        gossipView.service(),
+        List.copyOf(both),
+        gossipView.freshness().and(consulView.freshness()));
   }
 
   /**
-   * Returns Consul's view with what gossip can correct. It is stale if a write is overdue.
+   * Returns Consul's view, corrected by gossip. The view is stale if a write is overdue.
    *
-   * <p>A service that is left without an instance that takes calls, although a member has one, is
-   * unknown at once. The exception is a service that was rightly denied until now: its first
-   * instance gets the time of a write to reach Consul.
+   * <p>If no copy takes calls although a member has an instance that does, the service is unknown
+   * at once. The exception is a service that was correctly reported as having no instance until
+   * now. Its first instance gets the usual time to reach Consul.
    */
-  private ServiceView corrected(ServiceView theirs, MemberCopies copies) {
-    String service = theirs.service();
-    ServiceView kept = copies.corrected(theirs);
-    boolean current = theirs.freshness().isCurrent();
+  private ServiceView corrected(ServiceView consulView, MemberCopies copies) {
+    String service = consulView.service();
+    ServiceView kept = copies.corrected(consulView);
+    boolean current = consulView.freshness().isCurrent();
     Freshness written =
         pending.update(service, current ? copies.unwritten(kept) : Set.of(), driver.nanoTime());
     ServiceView before = published.snapshot().service(service);
     boolean steady =
         current
-            && kept.equals(theirs)
+            && kept.equals(consulView)
             && before.freshness().isCurrent()
-            && MemberCopies.isDenial(before);
-    return withDoubt(
+            && MemberCopies.hasNoUsableInstance(before);
+    return degraded(
         kept,
-        !steady && copies.lackWhatMembersHave(kept)
+        !steady && copies.lacksExpectedInstance(kept)
             ? NOT_WRITTEN
-            : copies.freshnessOfCorrection(theirs).and(written));
+            : copies.freshnessOfCorrection(consulView).and(written));
   }
 
-  private static ServiceView withDoubt(ServiceView view, Freshness doubt) {
+  private static ServiceView degraded(ServiceView view, Freshness doubt) {
     return view.withFreshness(view.freshness().and(doubt));
   }
 

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * The merged services and nodes. A name that neither source has is as fresh as the sources that may
  * have it.
  *
- * @param freshness that of the lists of services and nodes
+ * @param freshness the freshness of the lists of services and nodes
  * @param self the name of the local member
  */
 record MergedSnapshot(
@@ -29,7 +29,7 @@ record MergedSnapshot(
     Freshness sourceFreshness,
     String self)
     implements CatalogSnapshot {
-  /** Until Consul's list is loaded, another member may have taken the name of a node there. */
+  /** Until Consul's node list is loaded, Consul may have a different node under a member's name. */
   @Override
   public Freshness nodeFreshness(String name) {
     if (consul.node(name).isPresent()) {

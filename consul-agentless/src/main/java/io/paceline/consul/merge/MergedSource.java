@@ -52,7 +52,7 @@ public final class MergedSource implements CatalogSource {
   }
 
   /**
-   * Starts merging. The caller closes both catalogs, after this one.
+   * Starts merging. Close this source before the two catalogs.
    *
    * @param shared the services that have instances in both
    * @param cluster identifies this cluster's nodes in Consul
@@ -126,7 +126,10 @@ public final class MergedSource implements CatalogSource {
         .thenCompose(overlaid -> engine.isBehind() ? consul.run(engine::merge) : Futures.DONE);
   }
 
-  /** The conditions are read in the order in which an answer passes them, so none is missed. */
+  /**
+   * The conditions are read in the order in which a response passes through them, so that a
+   * response on its way is never missed.
+   */
   @Override
   public boolean request(String service) {
     boolean pendingInConsul = consul.request(service);
@@ -154,7 +157,7 @@ public final class MergedSource implements CatalogSource {
     return consul.forwardedLookups().map(lookups -> new CorrectedLookups(lookups, engine::copies));
   }
 
-  /** In Consul, a member's node may have another name. */
+  /** Probes the member behind the entry. In Consul, its node may have a different name. */
   @Override
   public void requestProbe(ServiceEntry entry) {
     String member = engine.copies().identityOf(entry).member().orElse(entry.node().name());

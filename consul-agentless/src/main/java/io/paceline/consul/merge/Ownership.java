@@ -15,7 +15,7 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     BOTH,
     CONSUL,
     GOSSIP,
-    /** It may be Consul, because the names of its services are not known. */
+    /** The service may be Consul's, because the names of Consul's services are not known yet. */
     UNKNOWN
   }
 
@@ -23,14 +23,18 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     if (shared.contains(service)) {
       return Owner.BOTH;
     }
-    boolean complete = names.isComplete(); // first: the list may arrive between the two reads
+    boolean complete =
+        names.isComplete(); // read first, because the list may arrive between the two reads
     if (!showsGossip || names.contains(service)) {
       return Owner.CONSUL;
     }
     return complete ? Owner.GOSSIP : Owner.UNKNOWN;
   }
 
-  /** Any member can link another datacenter, so a service fails over only if gossip may have it. */
+  /**
+   * Allows failover only for services that gossip may supply, because any member can link another
+   * datacenter without passing Consul's ACLs.
+   */
   Failover.Permission failover(String service) {
     return switch (of(service)) {
       case BOTH, GOSSIP -> Failover.Permission.ALLOWED;

@@ -11,24 +11,27 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The members' instances whose latest change has not reached Consul, and since when. That is usual
- * for a moment. If it lasts, the owner cannot write, and Consul's answer is stale (rule A2).
+ * Tracks the members' instances whose latest change has not reached Consul, and since when. A short
+ * delay is normal. If it lasts, the owner cannot write, and Consul's view is stale (rule A2).
  *
- * <p>Time is a parameter. Not thread-safe.
+ * <p>This class reads no clock. Not thread-safe.
  */
 final class PendingWrites {
-  /** A blocking query may wait a second for its turn, and a write may have to be repeated. */
+  /** The longest normal delay. A blocking query may wait a second, and a write may need a retry. */
   static final Duration USUAL_MAX = Duration.ofSeconds(5);
 
   private static final String OVERDUE = "a member's change has not reached Consul";
 
-  /** By service and identity. Each instance has its own time, because some may always change. */
+  /**
+   * The start times, by service and identity. Each instance has its own start time, because a busy
+   * service may always have some write pending.
+   */
   private final Map<String, Map<String, Long>> since = new TreeMap<>(Names.ORDER);
 
   /**
    * Sets the pending instances of a service.
    *
-   * @return how current Consul's view of it is
+   * @return the freshness of Consul's view of the service
    */
   Freshness update(String service, Set<String> identities, long nowNanos) {
     if (identities.isEmpty()) {
@@ -53,7 +56,7 @@ final class PendingWrites {
     since.remove(service);
   }
 
-  /** The time until the next write is overdue. */
+  /** Returns the time until the next write becomes overdue. */
   Optional<Duration> untilNextOverdue(long nowNanos) {
     return since.values().stream()
         .flatMap(pending -> pending.values().stream())

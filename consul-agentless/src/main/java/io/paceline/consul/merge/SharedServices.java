@@ -25,9 +25,9 @@ public final class SharedServices {
   }
 
   /**
-   * These names.
+   * Parses the given names.
    *
-   * @throws IllegalArgumentException naming the one that is not a name, a prefix or {@code *}
+   * @throws IllegalArgumentException if one is not a name, a prefix or {@code *}
    */
   public static SharedServices of(List<String> names) {
     return new SharedServices(names.stream().map(SharedServices::checked).toList());
@@ -47,7 +47,7 @@ public final class SharedServices {
     return lowerCase;
   }
 
-  /** Whether the service of this name is shared. */
+  /** Returns whether the service with the given name is shared. */
   public boolean contains(String service) {
     for (int i = 0; i < names.size(); i++) { // lookups call this, and a stream would allocate
       if (Names.matches(names.get(i), service)) {
@@ -57,7 +57,7 @@ public final class SharedServices {
     return false;
   }
 
-  /** The names as they were given, in lower case. */
+  /** Returns the configured names, in lower case. */
   @Override
   public String toString() {
     return names.toString();

@@ -32,9 +32,9 @@ import java.util.concurrent.TimeUnit;
  * Asks the servers what a token may do (Consul: {@code ACLResolver}). Consul evaluates its own
  * rules, at {@code /v1/internal/acl/authorize}. Thread-safe; no method blocks.
  *
- * <p>As with the defaults of Consul's agent, a decision holds for 30 s ({@code token_ttl}), and for
- * as long as no server responds ({@code down_policy = "extend-cache"}). The cache holds hashes of
- * the tokens.
+ * <p>As with the defaults of Consul's agent, a decision is cached for 30 s ({@code token_ttl}), and
+ * for as long as no server responds ({@code down_policy = "extend-cache"}). The cache holds hashes
+ * of the tokens.
  */
 public final class AclAuthorizer implements AutoCloseable {
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
@@ -46,12 +46,12 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int DECISIONS_MAX = 50_000;
   private static final int WAITING_MAX = 1_024;
 
-  /** Half of the connections that the registration also uses. */
+  /** Takes at most half of the connections, which the registration also uses. */
   private static final int THREADS = 4;
 
-  /** One access to one name (Consul: {@code ACLAuthorizationRequest}). */
+  /** One kind of access to one named resource (Consul: {@code ACLAuthorizationRequest}). */
   public record Permission(String resource, String segment, String access) {
-    /** As a rule of a policy. */
+    /** Formats the permission as a rule of an ACL policy. */
     @Override
     public String toString() {
       if (resource.equals("operator")) {
@@ -78,28 +78,28 @@ public final class AclAuthorizer implements AutoCloseable {
           new ArrayBlockingQueue<>(WAITING_MAX),
           new OwnedThreads("paceline-consul-acl"));
 
-  /** The caller closes the servers, after this. */
+  /** Creates an authorizer. Close it before the servers. */
   public AclAuthorizer(ServerGroup servers) {
     this.servers = servers;
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** The token of this process. */
+  /** Returns the token of this process. */
   public ConsulToken ownToken() {
     return servers.config().token();
   }
 
   /**
-   * The permissions that a token lacks; none if the servers have no ACLs.
+   * Returns the permissions that a token lacks. The set is empty if the servers have no ACLs.
    *
-   * @param token {@link ConsulToken#NONE} is the anonymous token
-   * @return fails with {@link ConsulException}: {@code DENIED} if the servers do not know the
-   *     token, {@code RATE_LIMITED} if too many questions wait, and otherwise if a decision is
-   *     neither cached nor available
+   * @param token the token; {@link ConsulToken#NONE} stands for the anonymous token
+   * @return a future that fails with {@link ConsulException} if a decision is neither cached nor
+   *     available. Its kind is {@code DENIED} if the servers do not know the token, and {@code
+   *     RATE_LIMITED} if too many requests are waiting
    */
   public CompletableFuture<Set<Permission>> denied(
       ConsulToken token, Collection<Permission> wanted) {
-    String secret = token.secret(); // it may be rotated meanwhile
+    String secret = token.secret(); // read once, because the token may be rotated meanwhile
     ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
     String hash = sha256(secret);
     Set<Permission> denied = new HashSet<>();
@@ -128,7 +128,10 @@ public final class AclAuthorizer implements AutoCloseable {
     return result;
   }
 
-  /** Returns the questions without a current decision, and adds the denials among the others. */
+  /**
+   * Returns the questions that have no fresh decision in the cache. Adds the cached denials to
+   * {@code denied}.
+   */
   private List<Question> undecided(List<Question> questions, Set<Permission> denied) {
     long now = servers.nanoTime();
     List<Question> open = new ArrayList<>();
@@ -185,7 +188,7 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Earlier decisions hold while the servers fail, but not once the token is deleted. */
+  /** Extends the cached decisions while the servers fail, unless the token has been deleted. */
   private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {

@@ -28,12 +28,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ConsulProxy implements AutoCloseable {
   /**
-   * Blocking queries at one time. They have their own limit so that they cannot delay a session's
-   * renewal.
+   * The limit on concurrent blocking queries. They have a limit of their own, so that they cannot
+   * delay the renewal of a session.
    */
   static final int BLOCKING_MAX = 100;
 
-  /** Other requests at one time; more wait in a queue. */
+  /** The limit on other concurrent requests. Further ones wait in a queue. */
   static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
 
   static final int QUEUED_MAX = 1_024;
@@ -59,7 +59,7 @@ public final class ConsulProxy implements AutoCloseable {
     others.allowCoreThreadTimeOut(true);
   }
 
-  /** A proxy to these servers. The caller closes them, after the proxy. */
+  /** Creates a proxy to the given servers. Close it before the servers. */
   public static ConsulProxy to(ConsulServers servers) {
     return new ConsulProxy(servers.unwrap(ServerGroup.class));
   }
@@ -94,7 +94,7 @@ public final class ConsulProxy implements AutoCloseable {
     blocking.shutdown();
   }
 
-  /** One request, sent to one server after the other. */
+  /** One request, which is sent to each server in turn until one handles it. */
   private final class Forwarding<T> implements Runnable {
     private final ForwardedRequest request;
     private final ResponseReader<T> reader;

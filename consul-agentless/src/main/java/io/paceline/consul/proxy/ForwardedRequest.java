@@ -23,7 +23,7 @@ public abstract class ForwardedRequest {
   ForwardedRequest() {}
 
   /**
-   * A builder for an anonymous request without parameters and body.
+   * Returns a builder for an anonymous request without parameters and body.
    *
    * @param method in upper case
    * @param path not escaped, such as {@code /v1/kv/my key}
@@ -52,10 +52,10 @@ public abstract class ForwardedRequest {
 
   abstract String method();
 
-  /** Escaped. */
+  /** Returns the escaped path. */
   abstract String path();
 
-  /** Escaped; empty, or with its question mark. */
+  /** Returns the escaped query including its question mark, or an empty string. */
   abstract String query();
 
   abstract Map<String, String> headers();
@@ -70,7 +70,7 @@ public abstract class ForwardedRequest {
     return blockingFor().compareTo(Duration.ZERO) > 0;
   }
 
-  /** Whether it is safe to send again although a server may have executed it. */
+  /** Returns whether the request is safe to repeat, even if a server has already executed it. */
   boolean isRepeatable() {
     return method().equals("GET") || path().startsWith("/v1/session/renew/");
   }
@@ -88,13 +88,13 @@ public abstract class ForwardedRequest {
         WireRequest.Pool.FORWARDED);
   }
 
-  /** Without the body, which may hold secrets. */
+  /** Returns the method and the target. The body is omitted, because it may hold secrets. */
   @Override
   public final String toString() {
     return method() + " " + path() + query();
   }
 
-  /** Collects the parts of a request. Not thread-safe. */
+  /** A builder for {@link ForwardedRequest}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -109,7 +109,9 @@ public abstract class ForwardedRequest {
 
     abstract Builder headers(Map<String, String> value);
 
-    /** Adds a query parameter, not escaped. {@code token} is dropped, because URLs are logged. */
+    /**
+     * Adds a query parameter, given unescaped. {@code token} is dropped, because URLs are logged.
+     */
     public Builder parameter(String name, String value) {
       String parameter = ConsulRequest.escape(name) + "=" + ConsulRequest.escape(value);
       return name.equals("token")
@@ -117,9 +119,7 @@ public abstract class ForwardedRequest {
           : query(query() + (query().isEmpty() ? "?" : "&") + parameter);
     }
 
-    /**
-     * Takes those of the client's headers that affect the result: caching, namespace, partition.
-     */
+    /** Copies the client's headers that affect the result: caching, namespace and partition. */
     public Builder headers(Function<String, Optional<String>> header) {
       Map<String, String> taken = new HashMap<>();
       HEADERS.forEach(name -> header.apply(name).ifPresent(value -> taken.put(name, value)));
@@ -127,20 +127,21 @@ public abstract class ForwardedRequest {
     }
 
     /**
-     * The ACL token. Without one the request is anonymous: {@link ConsulConfig#token()} is never
-     * used.
+     * Sets the ACL token. Without one the request is anonymous: {@link ConsulConfig#token()} is
+     * never used.
      */
     public abstract Builder token(ConsulToken value);
 
-    /** The body, which is sent unchanged. */
+    /** Sets the body, which is sent unchanged. */
     public abstract Builder body(Bytes value);
 
     /**
-     * For a blocking query: how long its parameters let the server hold it. Extends the timeout.
+     * Sets how long the server may hold this request, if it is a blocking query. This extends the
+     * timeout.
      */
     public abstract Builder blockingFor(Duration value);
 
-    /** The request. */
+    /** Builds the request. */
     public abstract ForwardedRequest build();
   }
 }

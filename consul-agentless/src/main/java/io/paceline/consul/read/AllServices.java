@@ -56,7 +56,7 @@ final class AllServices implements CatalogPart {
     return new Result(response.headers(), dump.entries(), dump.nodes());
   }
 
-  /** The dump lacks it. Servers list datacenters by distance, so their own comes first. */
+  /** Finds the datacenter's name, which the dump lacks. A server lists its own datacenter first. */
   private Pending<String> findDatacenter(ConsulAddress server) {
     if (!datacenter.isEmpty()) {
       return Pending.of(datacenter);

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the rules of one blocking query, without I/O. Time is a parameter.
+ * The state and the rules of one blocking query, without I/O. This class reads no clock.
  *
  * <p>The rules, and where they come from:
  *
@@ -38,11 +38,12 @@ import org.jspecify.annotations.Nullable;
  *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
  *       an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
- *       server may be behind. So is the first result with a leader if it follows a failure, even of
- *       another request: a server that has just restarted knows a leader before it has applied its
- *       log. Its instances are shown meanwhile, as stale.
+ *       server may be behind. The first result from a server with a leader is also confirmed if any
+ *       request has failed before it: a server that has just restarted knows a leader before it has
+ *       applied its log. Its instances are shown meanwhile, as stale.
  *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
- *       empty during a failure. The result is then stale until the owners could register again.
+ *       empty during a failure. The result is then stale until the owners have had time to register
+ *       again.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
  * </ol>
@@ -51,10 +52,13 @@ final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown("Consul's ACLs deny the read");
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
-  private static final int IDLE_ANSWERS_MAX = 10;
+  private static final int IDLE_RESPONSES_MAX = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  /** An owner notices that its node is lost at the next renewal of its session, within 11 s. */
+  /**
+   * How long owners need to register again after a loss of data. An owner notices that its node is
+   * gone at the next renewal of its session, within 11 s.
+   */
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
 
   private final List<String> path;
@@ -64,21 +68,21 @@ final class BlockingQuery {
   private final Supplier<Duration> wait;
   private final Backoff backoff;
 
-  private final TokenBucket pace;
-  private final TokenBucket slowPace;
-  private int idleAnswers;
+  private final TokenBucket rateLimit;
+  private final TokenBucket idleRateLimit;
+  private int idleResponses;
   private long idleSince;
 
   private @Nullable ConsulAddress server;
   private ConsulIndex index = ConsulIndex.START;
-  private long askedAt;
+  private long sentAt;
   private boolean blocking;
-  private boolean doubtful;
+  private boolean needsConfirmation;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
-  private boolean unconfirmed; // whether the entries may be from a log that is being applied
+  private boolean unconfirmed; // whether the server may still be applying its log
   private boolean trusted; // whether any result came from a server that followed a leader
   private boolean sawFailure;
   private @Nullable LeaderContact lastProbe;
@@ -99,21 +103,23 @@ final class BlockingQuery {
     this.config = config;
     this.wait = wait;
     this.backoff = backoff;
-    this.pace = new TokenBucket(1, 2);
-    this.slowPace = new TokenBucket(1 / 15.0, 1);
+    this.rateLimit = new TokenBucket(1, 2);
+    this.idleRateLimit = new TokenBucket(1 / 15.0, 1);
     this.idleSince = nowNanos;
   }
 
-  /** How long to wait before the next request. */
+  /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
   long reserve(long nowNanos) {
     if (nowNanos - idleSince >= MINUTE) {
       idleSince = nowNanos;
-      idleAnswers = 0;
+      idleResponses = 0;
     }
-    return idleAnswers > IDLE_ANSWERS_MAX ? slowPace.reserve(nowNanos) : pace.reserve(nowNanos);
+    return idleResponses > IDLE_RESPONSES_MAX
+        ? idleRateLimit.reserve(nowNanos)
+        : rateLimit.reserve(nowNanos);
   }
 
-  /** The next request to this server. */
+  /** Returns the next request to the given server. */
   ConsulRequest next(ConsulAddress at, long nowNanos) {
     if (!at.equals(server)) {
       server = at;
@@ -124,7 +130,7 @@ final class BlockingQuery {
 
   /** Returns whether the next request to this server would wait for a change. */
   boolean canBlock(ConsulAddress at) {
-    return at.equals(server) && !doubtful && !index.isStart();
+    return at.equals(server) && !needsConfirmation && !index.isStart();
   }
 
   /** Returns a request that does not wait, in place of one that {@linkplain #canBlock would}. */
@@ -132,17 +138,17 @@ final class BlockingQuery {
     return request(false, nowNanos);
   }
 
-  long askedAt() {
-    return askedAt;
+  long sentAt() {
+    return sentAt;
   }
 
   private ConsulRequest request(boolean blocks, long nowNanos) {
-    askedAt = nowNanos;
+    sentAt = nowNanos;
     blocking = blocks;
     ConsulRequest request =
         ConsulRequest.get(
                 blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
-            .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
+            .with(needsConfirmation ? ReadConsistency.CONSISTENT : consistency);
     return !blocking
         ? request
         : request
@@ -154,29 +160,30 @@ final class BlockingQuery {
     return ConsulRequest.blockingDeadline(config, wait.get());
   }
 
-  /** Other requests have failed recently, so a server may have just restarted. */
+  /** Records that other requests have failed recently, so a server may have just restarted. */
   void onServersFailed() {
     sawFailure = true;
   }
 
-  /** Whether the next request has to confirm the last response. */
-  boolean isDoubtful() {
-    return doubtful;
+  /** Returns whether the next request has to confirm the last response with the leader. */
+  boolean needsConfirmation() {
+    return needsConfirmation;
   }
 
   /**
    * Processes a response.
    *
-   * @return whether its entries are the result now; false if the leader has to confirm them first
+   * @return true if its entries are now the result, or false if the leader has to confirm them
+   *     first
    * @throws ConsulException if ACLs filtered out all results
    */
-  boolean onAnswer(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
+  boolean onResponse(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
           Kind.DENIED, "the token may not read the services or nodes of " + this);
     }
-    boolean confirmed = doubtful;
+    boolean confirmed = needsConfirmation;
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
     boolean knowsLeader = headers.knownLeader().orElse(false);
@@ -184,11 +191,11 @@ final class BlockingQuery {
         knowsLeader && !trusted && sawFailure && consistency != ReadConsistency.CONSISTENT;
     boolean mayBeBehind =
         entries != null && changed && (found.isEmpty() || foundIndex < entriesIndex);
-    doubtful = !confirmed && (mayBeReplaying || mayBeBehind);
+    needsConfirmation = !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }
-    if (doubtful && (mayBeBehind || found.isEmpty())) {
+    if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;
     }
     boolean emptiedUnseen = failure != null && entries != null && changed && found.isEmpty();
@@ -196,15 +203,15 @@ final class BlockingQuery {
       dataLostAt = OptionalLong.of(nowNanos);
     }
     // A server fills in the headers before it blocks, and again only after a change.
-    long sampledAt = blocking && foundIndex == entriesIndex ? askedAt : nowNanos;
+    long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
     observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
-    trusted |= knowsLeader && !doubtful;
-    unconfirmed = doubtful;
+    trusted |= knowsLeader && !needsConfirmation;
+    unconfirmed = needsConfirmation;
     failure = null;
-    if (!doubtful) {
+    if (!needsConfirmation) {
       backoff.reset();
     }
-    idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
+    idleResponses = changed || foundIndex > entriesIndex ? 0 : idleResponses + 1;
     entries = found;
     entriesIndex = foundIndex;
     return true;
@@ -218,26 +225,30 @@ final class BlockingQuery {
   long onFailure(ConsulException e) {
     failure = e.kind();
     sawFailure = true;
-    if (e.kind() != Kind.OVERLOADED || doubtful) {
-      index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
+    if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
+      index = ConsulIndex.START; // the index is useless at another server, or at a restored one
     }
-    doubtful = false;
+    needsConfirmation = false;
     return backoff.nextNanos();
   }
 
   /**
-   * A probe says how current the result is only while the query follows the probed server.
+   * Lets a probe confirm that the result is still current. A probe counts only while the query uses
+   * the probed server.
    *
-   * <p>A silent query proves nothing in two cases. A probe was missed: after a cut, TCP may hold
-   * back a response for as long again as the cut has lasted. Or the server's index has gone back,
-   * perhaps between two requests: the query then waits for an index that is far in the future.
+   * <p>In two cases, a silent query does not prove that nothing has changed. If a probe was missed,
+   * the network was cut, and TCP may delay a response for as long again as the cut lasted. If the
+   * server's index has gone backwards, the query is waiting for an index that is far in the future.
    *
    * @return whether the request must be sent again
    */
   boolean onProbe(LeaderContact probed) {
     boolean wentBack = lastProbe != null && probed.hasGoneBack(lastProbe);
     lastProbe = probed;
-    if (contact == null || !contact.server().equals(probed.server()) || isFailing() || doubtful) {
+    if (contact == null
+        || !contact.server().equals(probed.server())
+        || isFailing()
+        || needsConfirmation) {
       return false;
     }
     long gapNanos = probed.atNanos() - contact.atNanos();
@@ -256,7 +267,7 @@ final class BlockingQuery {
     }
   }
 
-  /** Whether the last request failed. */
+  /** Returns whether the last request failed. */
   boolean isFailing() {
     return failure != null;
   }
@@ -282,7 +293,7 @@ final class BlockingQuery {
 
   /**
    * The index for the next blocking query to one server. The rules are Consul's own ("Blocking
-   * Queries" in its API documentation): an index that went backwards starts over, and 0, which
+   * Queries" in its API documentation): an index that has gone backwards is reset, and 0, which
    * would not block, becomes 1.
    *
    * @param value 0 to start over: such a query returns immediately
@@ -290,7 +301,10 @@ final class BlockingQuery {
   record ConsulIndex(long value) {
     static final ConsulIndex START = new ConsulIndex(0);
 
-    /** The index after a response. An unusable index resets it; the caller must then rate-limit. */
+    /**
+     * Returns the index after a response. An unusable index resets it; the caller must then
+     * rate-limit.
+     */
     ConsulIndex next(OptionalLong answered) {
       if (answered.isEmpty() || answered.getAsLong() < value) {
         return START;

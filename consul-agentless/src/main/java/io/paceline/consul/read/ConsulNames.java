@@ -24,7 +24,8 @@ public final class ConsulNames {
 
   // In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = ConcurrentHashMap.newKeySet();
-  private final Set<String> present = new HashSet<>(); // the last whole list, and additions
+  private final Set<String> present =
+      new HashSet<>(); // the last complete list, plus later additions
   private volatile boolean complete;
 
   private Set<String> stored;
@@ -37,18 +38,18 @@ public final class ConsulNames {
     this.complete = !stored.isEmpty();
   }
 
-  /** Whether Consul is known to have this name, or to have had it. */
+  /** Returns whether Consul is known to have this name now, or to have had it earlier. */
   public boolean contains(String service) {
     return names.contains(Names.lowerCase(service));
   }
 
-  /** Whether all of Consul's service names are known. */
+  /** Returns whether all of Consul's service names are known. */
   public boolean isComplete() {
     return complete;
   }
 
   /**
-   * Consul has a service of this name.
+   * Records that Consul has a service of this name.
    *
    * @return whether there is something new to {@link #save}
    */
@@ -58,7 +59,7 @@ public final class ConsulNames {
     return complete && present.add(name);
   }
 
-  /** The names that a server has listed, in lower case. ACLs may have hidden others. */
+  /** Records the lower-case names that a server has listed. ACLs may have hidden other names. */
   void onList(Set<String> listed) {
     names.addAll(listed);
     if (names.size() > listed.size() + PAST_MAX) {
@@ -66,7 +67,7 @@ public final class ConsulNames {
     }
   }
 
-  /** As {@link #onList}, for a list from which nothing is hidden. */
+  /** Records a list like {@link #onList}, when ACLs are known to have hidden nothing. */
   void onWholeList(Set<String> listed) {
     onList(listed);
     present.clear();
@@ -75,7 +76,9 @@ public final class ConsulNames {
     save();
   }
 
-  /** Returns whether a list has every name of the last complete one, so that ACLs hid none. */
+  /**
+   * Returns whether a list has every name of the last complete one, which means that ACLs hid none.
+   */
   boolean isKeptBy(Set<String> listed) {
     return complete && listed.containsAll(present);
   }

@@ -14,6 +14,7 @@ import io.paceline.catalog.source.SourceListener;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.validation.Names;
 import java.util.Optional;
@@ -46,11 +47,11 @@ public final class ConsulSource implements CatalogSource {
   /** Belongs to the driver's thread. It is null before the start and after the close. */
   private @Nullable ReadEngine engine;
 
-  /** Starts following services. The caller closes the servers, after this source. */
+  /** Starts following services. Close this source before the servers. */
   public ConsulSource(ServerGroup servers, ConsulCatalogConfig config) {
     this.servers = servers;
     this.interest = new Interest(config.idle(), servers::nanoTime);
-    this.lookups = new ServerLookups(servers, config.consistency());
+    this.lookups = new ServerLookups(servers, config.consistency(), this::probedServer);
     published.publish(SnapshotPublisher.initial());
     servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
   }
@@ -64,7 +65,7 @@ public final class ConsulSource implements CatalogSource {
     return servers;
   }
 
-  /** Shows the instances of this process as they are now, until it is called with null. */
+  /** Overlays Consul's copies with the current instances of this process. Null ends the overlay. */
   public void overlay(@Nullable OwnInstances own) {
     withEngine(started -> started.overlay(own));
   }
@@ -74,7 +75,7 @@ public final class ConsulSource implements CatalogSource {
     overlayCaughtUp = caughtUp;
   }
 
-  /** Sets which nodes belong to members that are known to run, whatever became of their session. */
+  /** Sets the test for nodes whose member is known to be running, regardless of its session. */
   public void trust(Predicate<NodeEntry> nodes) {
     withEngine(started -> started.sessions().trust(nodes));
   }
@@ -85,8 +86,8 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /**
-   * Tells the listener which services the next snapshot may change, apart from a change of the
-   * whole catalog's freshness. It is called on the driver's thread.
+   * Tells the listener which services may differ in the next snapshot. A change of the whole
+   * catalog's freshness is not reported. The listener is called on the driver's thread.
    */
   public Subscription onServiceChange(Consumer<String> listener) {
     withEngine(started -> started.publisher().serviceListeners().add(listener));
@@ -117,6 +118,10 @@ public final class ConsulSource implements CatalogSource {
               }
             });
     return done;
+  }
+
+  private @Nullable ConsulAddress probedServer() {
+    return engine == null ? null : engine.server();
   }
 
   private void follow(String name) {

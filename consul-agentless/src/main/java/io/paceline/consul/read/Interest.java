@@ -19,12 +19,14 @@ import java.util.function.Predicate;
  * Names are in lower case. Thread-safe.
  */
 final class Interest {
-  /** DNS clients choose the names. One that is evicted is read again at its next lookup. */
+  /**
+   * Limits the names, which DNS clients choose. An evicted name is read again at its next lookup.
+   */
   private static final int LOOKUPS_MAX = 4_096;
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
 
-  /** For each name, its first response. */
+  /** The recently looked up names, each with the wait for its first response. */
   private final Cache<String, ExpectedAnswer> lookups;
 
   Interest(Duration idle, LongSupplier nanoTime) {
@@ -38,7 +40,7 @@ final class Interest {
   }
 
   /**
-   * Records a lookup, and returns the name's first response.
+   * Records a lookup, and returns the wait for the name's first response.
    *
    * @param onFirst receives the name if it was not looked up recently
    */
@@ -60,7 +62,9 @@ final class Interest {
     return first;
   }
 
-  /** Forgets the lookups of those names that have been idle for this long. Watches stay. */
+  /**
+   * Forgets the lookups of the matching names that have been idle for this long. Watches are kept.
+   */
   void forget(Predicate<String> names, Duration idle) {
     FixedExpiration<String, ?> expiry = lookups.policy().expireAfterAccess().orElseThrow();
     for (String name : lookups.asMap().keySet()) {
@@ -87,7 +91,7 @@ final class Interest {
     watches.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** A copy of the wanted names, which may include {@code CatalogSource.ALL}. */
+  /** Returns a copy of the wanted names, which may include {@code CatalogSource.ALL}. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(watches.keySet());
     names.addAll(lookups.asMap().keySet());
@@ -97,7 +101,7 @@ final class Interest {
   /**
    * Records that lookups of a name need not wait any longer. It does not count as a lookup.
    *
-   * @return whether one may be waiting
+   * @return whether a lookup may be waiting
    */
   boolean settle(String name) {
     ExpectedAnswer first = lookups.policy().getIfPresentQuietly(name);

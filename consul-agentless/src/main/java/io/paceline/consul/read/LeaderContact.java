@@ -11,7 +11,7 @@ import java.time.Duration;
  * How far a server was behind the leader at one moment.
  *
  * @param lag the time since it had heard from a leader (Consul: {@code X-Consul-LastContact})
- * @param index that of the response, or 0 (Consul: {@code X-Consul-Index})
+ * @param index the index of the response, or 0 (Consul: {@code X-Consul-Index})
  */
 record LeaderContact(
     ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag, long index) {
@@ -19,10 +19,14 @@ record LeaderContact(
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-  /** A server that never heard from a leader reports the time since the year 1. */
+  /**
+   * Caps the lag, because a server that never heard from a leader reports the time since year 1.
+   */
   private static final long LAG_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
-  /** From a response. Only a stale read says reliably that there is no leader. */
+  /**
+   * Reads the headers of a response. Only a stale read reports reliably that there is no leader.
+   */
   static LeaderContact of(
       ConsulAddress server,
       long atNanos,
@@ -37,22 +41,23 @@ record LeaderContact(
   }
 
   /**
-   * The freshness of data that this contact was the last to confirm.
+   * Returns the freshness of data that was last confirmed by this contact.
    *
-   * @param silence the reason if there has been no later contact for too long
+   * @param silenceReason the reason to report if this contact is too old
    */
-  Freshness freshness(long nowNanos, Duration maxStale, String silence) {
+  Freshness freshness(long nowNanos, Duration maxStale, String silenceReason) {
     long currentAt = atNanos - lag.toNanos();
     if (leaderKnown && nowNanos - currentAt <= maxStale.toNanos()) {
       return Freshness.CURRENT;
     }
     // In whole seconds: each probe gives a slightly different time, and would replace every view.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
-    return Cause.UNAVAILABLE.stale(since, leaderKnown ? silence : "Consul has no leader");
+    return Cause.UNAVAILABLE.stale(since, leaderKnown ? silenceReason : "Consul has no leader");
   }
 
   /**
-   * Whether the server has lost its data or restarted since an earlier response to the same read.
+   * Returns whether the server has lost its data or restarted since an earlier response to the same
+   * read.
    */
   boolean hasGoneBack(LeaderContact earlier) {
     return server.equals(earlier.server) && index < earlier.index;

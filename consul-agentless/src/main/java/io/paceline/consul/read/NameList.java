@@ -60,8 +60,8 @@ public final class NameList {
   }
 
   /**
-   * Records that Consul has a service of this name, which the last list may lack. It is stored at
-   * once, because Consul may be down at the next list, and at the next start.
+   * Records that Consul has a service of this name, which the last list may lack. The name is
+   * stored at once, because Consul may be down from now until after the next restart.
    */
   public void add(String service) {
     if (names.add(service)) {
@@ -149,7 +149,7 @@ public final class NameList {
     }
   }
 
-  /** Warns once for each outage. */
+  /** Logs a warning, once per outage. */
   private void warn(String cause) {
     if (!warned) {
       warned = true;

@@ -18,7 +18,7 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.ServiceJson;
-import io.paceline.consul.mapping.HealthAnswer;
+import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.validation.Names;
 import java.io.IOException;
@@ -49,7 +49,8 @@ final class NodeDump {
   private final List<NodeEntry> nodes = new ArrayList<>();
 
   /**
-   * Unchanged entries are taken from the previous response, so that the catalog is in memory once.
+   * Creates a decoder that reuses the unchanged entries of the previous response, so that the
+   * catalog is in memory only once.
    */
   NodeDump(String datacenter, List<ServiceEntry> previous) {
     this.datacenter = datacenter;
@@ -60,7 +61,10 @@ final class NodeDump {
     return entries;
   }
 
-  /** All nodes. One without instances has its checks; those of others are in their instances. */
+  /**
+   * Returns all nodes. A node without instances carries its checks. The checks of any other node
+   * are on its instances.
+   */
   List<NodeEntry> nodes() {
     return nodes;
   }
@@ -72,8 +76,8 @@ final class NodeDump {
       Node node = new Node();
       node.read(in);
       node.addEntries();
-      if (Math.max(entries.size(), nodes.size()) > HealthAnswer.INSTANCES_MAX) {
-        throw new IOException("more than " + HealthAnswer.INSTANCES_MAX + " instances or nodes");
+      if (Math.max(entries.size(), nodes.size()) > HealthResponse.INSTANCES_MAX) {
+        throw new IOException("more than " + HealthResponse.INSTANCES_MAX + " instances or nodes");
       }
     }
     in.endArray();
@@ -95,7 +99,7 @@ final class NodeDump {
     in.endArray();
   }
 
-  /** One invalid instance must not hide the others. */
+  /** Skips an invalid instance, which must not hide the others. */
   private static void skipIfInvalid(Runnable decoding) {
     try {
       decoding.run();
@@ -109,12 +113,12 @@ final class NodeDump {
     private final JsonObject fields = new JsonObject();
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
 
-    /** By service ID; the node's own checks have the empty one. */
+    /** The checks by service ID. The node's own checks have the empty ID. */
     private final Map<String, List<CheckReport>> checks = new HashMap<>();
 
     private final Set<String> withInvalidCheck = new HashSet<>();
 
-    /** Whether it is a node of another cluster. */
+    /** Whether the node was imported from a peered Consul cluster. */
     private boolean imported;
 
     void read(JsonReader in) throws IOException {
@@ -147,7 +151,7 @@ final class NodeDump {
       }
     }
 
-    /** Consul matches names and IDs in any letter case. */
+    /** Normalizes a name or an ID, which Consul compares case-insensitively. */
     private static String key(String text) {
       return Names.lowerCase(text);
     }
@@ -172,7 +176,7 @@ final class NodeDump {
       }
       List<CheckReport> all = new ArrayList<>(checks.getOrDefault("", List.of()));
       all.addAll(checks.getOrDefault(id, List.of()));
-      ServiceEntry entry = HealthAnswer.entry(instance, all, node);
+      ServiceEntry entry = HealthResponse.entry(instance, all, node);
       entries.add(known.getOrDefault(entry, entry));
     }
   }

@@ -7,7 +7,7 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.mapping.HealthAnswer;
+import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.validation.Names;
 import java.util.List;
@@ -37,15 +37,16 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
-    // With "near", a server does not use its streaming backend. That one may get its data from
-    // another server, never reports a leader, and does not say what ACLs have filtered.
+    // The parameter "near" keeps a server from using its streaming backend. That backend may get
+    // its data from another server, never reports a leader, and does not say what ACLs have
+    // filtered.
     return servers.sendTo(server, request.with("near", NO_NODE)).map(this::decode);
   }
 
   private Result decode(ConsulResponse response) throws ConsulException {
     // Consul also ignores the case of letters beyond ASCII, which Paceline does not.
     List<ServiceEntry> entries =
-        HealthAnswer.parse(response.body()).stream()
+        HealthResponse.parse(response.body()).stream()
             .filter(entry -> Names.equal(entry.instance().service(), name))
             .toList();
     return new Result(

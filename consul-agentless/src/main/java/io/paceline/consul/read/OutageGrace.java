@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /**
  * Keeps a catalog stale after a long outage of Consul, until the owners of its instances have
- * written what changed meanwhile. Each of them needs a probe to notice the end of the outage, and
- * gets as long again for its writes. Time is a parameter.
+ * written what changed meanwhile. An owner needs up to one probe interval to notice that the outage
+ * is over, and gets another interval for its writes. This class reads no clock.
  */
 final class OutageGrace {
   private final long maxStaleNanos;
@@ -23,7 +23,7 @@ final class OutageGrace {
     this.lengthNanos = 2 * ServerMonitor.interval(maxStale).toNanos();
   }
 
-  /** A probe has found that Consul had a leader at this time. */
+  /** Records that a probe has found that Consul had a leader at the given time. */
   void onLeader(long atNanos) {
     if (!hadLeader) {
       caughtUpAtNanos = atNanos;
@@ -37,12 +37,12 @@ final class OutageGrace {
     leaderAtNanos = atNanos;
   }
 
-  /** Makes what a server reports as current stale, while that server may lack changes. */
+  /** Marks data that a server reports as current as stale, while Consul may still lack changes. */
   Freshness apply(Freshness reported, long nowNanos) {
     if (!hadLeader || !reported.isCurrent()) {
       return reported;
     }
-    if (isLongOutage(nowNanos)) { // a query has got through before a probe
+    if (isLongOutage(nowNanos)) { // a query has succeeded before the next probe
       return behindSince(leaderAtNanos);
     }
     return nowNanos - caughtUpAtNanos < 0 ? behindSince(behindSinceNanos) : reported;

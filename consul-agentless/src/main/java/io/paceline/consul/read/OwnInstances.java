@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 
 /**
  * The instances that this process wants on its node in Consul. They update or hide Consul's copies,
- * which are a round trip behind. They add none, because Consul's ACLs may reject it (rule A1).
+ * which are a round trip behind. They never add an instance, because Consul's ACLs may reject it
+ * (rule A1).
  *
- * @param address of the node
+ * @param address the address of the node
  */
 public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
-  /** A node of Consul's catalog as it will be after the pending writes. */
+  /** Returns a node of Consul's catalog as it will be after the pending writes. */
   NodeEntry update(NodeEntry copy) {
     return isOurs(copy) ? copy.toBuilder().address(address).build() : copy;
   }
@@ -31,7 +32,10 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
     return node.isOurs(copy.id().orElse(""), copy.meta());
   }
 
-  /** An entry of Consul's catalog as it will be after the pending writes; empty if removed. */
+  /**
+   * Returns an entry of Consul's catalog as it will be after the pending writes, or empty if they
+   * remove it.
+   */
   Optional<ServiceEntry> update(ServiceEntry copy) {
     if (!isOurs(copy.node())) {
       return Optional.of(copy);
@@ -53,7 +57,10 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
             update(copy.node())));
   }
 
-  /** In Consul the liveness is critical before the session exists, and after a false failure. */
+  /**
+   * Shows the own liveness check as passing. In Consul it is critical until the session exists, and
+   * after a false failure.
+   */
   private static CheckReport alive(CheckReport liveness) {
     return liveness.toBuilder().status(HealthStatus.PASSING).build();
   }
@@ -67,7 +74,7 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
     }
   }
 
-  /** The names of the services with an added, changed or removed instance. */
+  /** Returns the names of the services with an added, changed or removed instance. */
   List<String> changedSince(OwnInstances before) {
     return Stream.concat(missingIn(before), before.missingIn(this)).distinct().toList();
   }

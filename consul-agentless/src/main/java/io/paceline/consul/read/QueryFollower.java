@@ -23,7 +23,7 @@ import org.slf4j.event.Level;
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
-  /** What the followers of a catalog share. */
+  /** The collaborators that all followers of a catalog share. */
   record Context(
       ConsulDriver driver,
       ServerMonitor monitor,
@@ -72,8 +72,8 @@ final class QueryFollower {
   }
 
   /** Returns when the last request was sent. */
-  long askedAt() {
-    return query.askedAt();
+  long sentAt() {
+    return query.sentAt();
   }
 
   boolean followsEverything() {
@@ -98,7 +98,9 @@ final class QueryFollower {
     pause.set(query.reserve(now()));
   }
 
-  /** Moves to the newly selected server. A pause continues, in case every server fails. */
+  /**
+   * Switches to the newly selected server. A backoff continues, in case every server is failing.
+   */
   void leaveServer() {
     if (!pause.isSet()) {
       startOver();
@@ -122,7 +124,7 @@ final class QueryFollower {
     // The scheduler limits the rate of polls, so only other requests are paced here.
     boolean polls = !mayBlock && canBlock();
     ConsulRequest next = polls ? query.poll(now()) : query.next(server, now());
-    // The index 0 returns at once, and keeps the read off the connections of the registration.
+    // Index 0 returns at once, but uses the pool for watches instead of the registration's pool.
     request = part.read(server, next.isBlocking() ? next : next.with("index", "0"));
     request.onResult(found -> onResult(server, found, polls), e -> onFailure(server, e));
   }
@@ -133,7 +135,7 @@ final class QueryFollower {
     }
     CatalogPart.Result before = result;
     try {
-      if (query.onAnswer(now(), found.headers(), found.entries())) {
+      if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
         warned = false;
       }
@@ -149,12 +151,14 @@ final class QueryFollower {
   }
 
   private void onFailure(ConsulAddress server, ConsulException e) {
-    // Faults of a server are logged once for all queries. These concern only this query.
+    // A server's faults are logged once for all queries. Warn only of those specific to this query.
     boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
     log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
         .log("could not read {} from Consul; retrying: {}", query, e.getMessage());
     warned |= ownFault;
-    if (ServerGroup.mayWorkElsewhere(e) && !query.isDoubtful()) { // all have the same leader
+    if (ServerGroup.mayWorkElsewhere(e)
+        && !query
+            .needsConfirmation()) { // a confirmation fails at any server if the leader is at fault
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
@@ -172,7 +176,10 @@ final class QueryFollower {
     return context.driver().nanoTime();
   }
 
-  /** Aborts the request, and sends no other until the scheduler says so. */
+  /**
+   * Aborts the request in progress. The next one is sent only when the scheduler calls {@link
+   * #send}.
+   */
   void close() {
     pause.cancel();
     if (request != null) {

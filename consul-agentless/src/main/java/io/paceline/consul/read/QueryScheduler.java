@@ -20,10 +20,11 @@ import java.util.Set;
  *
  * <p>A blocking query occupies a connection, and a server accepts only 200 of them from one
  * address. So the 64 services that have changed most recently each have a <em>slot</em> for a
- * blocking query, and the others are polled. As long as Consul's catalog stands still, which two
- * empty reads a second reveal, a polled service <em>rests</em>. When anything changes, all of them
- * become <em>due</em> and are read in turn, within one probe interval. A polled service that turns
- * out to have changed takes the slot of the one that has been quiet for longest.
+ * blocking query, and the others are polled. Once a second, two reads with an empty result fetch
+ * the indexes of Consul's catalog. As long as these stay the same, a polled service <em>rests</em>.
+ * When they change, all polled services become <em>due</em> and are read in turn, within one probe
+ * interval. A polled service that turns out to have changed takes the slot of the one that has been
+ * quiet for longest.
  *
  * <p>All reads that return at once share a few connections. This class belongs to the driver's
  * thread.
@@ -32,18 +33,21 @@ final class QueryScheduler {
   /** The number of services with a blocking query. The query for everything needs no slot. */
   static final int SLOTS = 64;
 
-  /** The number of reads in progress that return at once. */
+  /** The limit on concurrent non-blocking reads. */
   static final int SHORT_READS_MAX = 6;
 
   private static final int POLLS_PER_TICK_MIN = 10;
 
-  /** Taking a slot away closes a connection, so busy services must not keep swapping theirs. */
+  /**
+   * How long a service must be quiet before it can lose its slot. Taking a slot away closes a
+   * connection, so busy services must not keep swapping slots.
+   */
   private static final long QUIET_MIN_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ServerGroup servers;
   private final ServerMonitor monitor;
 
-  // Each map has the time at which a query entered it, and is in that order.
+  // Each map holds the time at which a query entered it, and is ordered by that time.
   private final Map<QueryFollower, Long> slots = new LinkedHashMap<>();
   private final Map<QueryFollower, Long> resting = new LinkedHashMap<>();
   private final Map<QueryFollower, Long> due = new LinkedHashMap<>();
@@ -74,7 +78,7 @@ final class QueryScheduler {
       slots.putIfAbsent(query, now());
       blocked.add(query);
       query.send(true);
-    } else if (query.askedAt() - changeSeenAt < 0) {
+    } else if (query.sentAt() - changeSeenAt < 0) {
       due.put(query, now());
     } else {
       resting.put(query, now());
@@ -142,7 +146,7 @@ final class QueryScheduler {
     while (slots.size() < SLOTS && !(due.isEmpty() && resting.isEmpty())) {
       onActive(first(due.isEmpty() ? resting : due));
     }
-    // The end of a blocking query's wait repeats it too. No index reveals a change of the ACLs.
+    // A resting query is repeated as often as a blocking one, because no index reveals ACL changes.
     long restMaxNanos = servers.config().blockingQueryWait().toNanos();
     while (!resting.isEmpty() && age(resting, first(resting)) >= restMaxNanos) {
       makeDue(first(resting));
@@ -158,7 +162,7 @@ final class QueryScheduler {
     }
   }
 
-  /** Two reads without a result return the indexes of all checks, and of all services and nodes. */
+  /** Fetches the index of all checks and that of all services and nodes, with two empty reads. */
   private void readIndexes() {
     ConsulAddress server = monitor.server();
     ConsulRequest services =
@@ -175,7 +179,7 @@ final class QueryScheduler {
     return servers.sendTo(server, request).map(response -> response.headers().index().orElse(0));
   }
 
-  /** Without both indexes, anything may have changed. */
+  /** Makes all resting queries due if an index has changed or could not be read. */
   private void onIndexes(List<Long> found) {
     if (found.isEmpty() || found.contains(0L) || !found.equals(indexes)) {
       List.copyOf(resting.keySet()).forEach(this::makeDue);

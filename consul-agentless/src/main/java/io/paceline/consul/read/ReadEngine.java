@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * thread of a {@code ConsulDriver}.
  */
 final class ReadEngine {
-  /** The idle time of a name that Consul does not have, while some names have to be polled. */
+  /**
+   * How long a name that Consul lacks is followed after its last lookup, once all slots are taken.
+   */
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
   private static final Duration TICK_MAX = Duration.ofSeconds(1);
@@ -109,6 +111,10 @@ final class ReadEngine {
   void overlay(@Nullable OwnInstances own) {
     publisher.overlay(own);
     publish();
+  }
+
+  ConsulAddress server() {
+    return monitor.server();
   }
 
   SessionWatch sessions() {
@@ -206,7 +212,7 @@ final class ReadEngine {
       interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
     }
     Set<String> names = interest.names();
-    if (monitor.isOutage()) { // what expired now could not be read again
+    if (monitor.isOutage()) { // a service that expired now could not be read again
       running.keySet().stream().filter(this::hasInstances).forEach(names::add);
     }
     everythingWanted = names.contains(ALL);
@@ -218,7 +224,10 @@ final class ReadEngine {
     return result != null && !result.entries().isEmpty();
   }
 
-  /** A query ends only when its successors can answer, so that no wanted service is forgotten. */
+  /**
+   * Returns the queries that must run. The query for everything ends only when the queries that
+   * replace it have results, so that no wanted service becomes unknown.
+   */
   private Set<String> neededQueries(Set<String> wanted) {
     Set<String> needed = new LinkedHashSet<>(wanted);
     boolean awaitsEverything = config.followAll() && !hasResult(ALL);
@@ -230,8 +239,8 @@ final class ReadEngine {
   }
 
   /**
-   * Returns whether the query for everything answers for a service as well as a query of its own
-   * would. It does not if ACLs may have hidden the service, or if only that large query fails.
+   * Returns whether the query for everything covers a service as well as a query of its own would.
+   * It does not if ACLs may have hidden the service, or if only that large query fails.
    */
   private boolean isCovered(String name) {
     QueryFollower all = running.get(ALL);
@@ -286,7 +295,7 @@ final class ReadEngine {
     }
   }
 
-  /** Ends the wait of the lookups of a name, if its answer is there or cannot be expected. */
+  /** Ends the wait of the lookups of a name, if its result has arrived or cannot be expected. */
   private boolean settle(String name) {
     // One failure is no reason to give up: the query is repeated at another server.
     boolean hopeless = (isFailing(name) || isFailing(ALL)) && monitor.isOutage();
@@ -315,7 +324,7 @@ final class ReadEngine {
     return query != null && query.isFailing();
   }
 
-  /** Ends all requests and timers. What was published stays. */
+  /** Cancels all requests and timers. The last snapshot stays readable. */
   void close() {
     running.values().forEach(QueryFollower::close);
     scheduler.close();

@@ -17,7 +17,7 @@ final class ReconnectJitter {
     this.random = random;
   }
 
-  /** How much longer this one should wait. */
+  /** Records a broken watch, and returns the extra delay before it reconnects. */
   long onBroken(long nowNanos) {
     if (broken == 0 || nowNanos - windowStart > WINDOW_NANOS) {
       windowStart = nowNanos;

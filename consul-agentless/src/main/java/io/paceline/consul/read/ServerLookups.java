@@ -16,11 +16,12 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.QueryResultJson;
-import io.paceline.consul.mapping.HealthAnswer;
+import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.ratelimit.TokenBucket;
@@ -43,12 +44,12 @@ import org.slf4j.LoggerFactory;
 final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 
-  /** Half of the connections that they share with registrations and probes. */
+  /** Takes at most half of the connections, which registrations and probes also use. */
   private static final int RUNNING_MAX = 4;
 
   private static final int QUEUED_MAX = 256;
-  private static final int KEPT_MAX = 1_024;
-  private static final Duration KEPT_FOR = Duration.ofSeconds(1);
+  private static final int CACHED_MAX = 1_024;
+  private static final Duration CACHE_TTL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final PreparedQueryResult NO_QUERY =
       new PreparedQueryResult(List.of(), Optional.empty(), Freshness.CURRENT);
@@ -57,6 +58,7 @@ final class ServerLookups implements ForwardedLookups {
 
   private final ServerGroup servers;
   private final ReadConsistency consistency;
+  private final Supplier<@Nullable ConsulAddress> probedServer;
 
   // These belong to the driver's thread.
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
@@ -71,7 +73,15 @@ final class ServerLookups implements ForwardedLookups {
   private final Cache<Key, CompletableFuture<PreparedQueryResult>> queries;
   private volatile @Nullable List<String> lastDatacenters;
 
-  ServerLookups(ServerGroup servers, ReadConsistency consistency) {
+  /**
+   * Creates the lookups. They give up too early to count as a server's failure, so they cannot
+   * detect a frozen server themselves, and go to the one that the catalog probes.
+   */
+  ServerLookups(
+      ServerGroup servers,
+      ReadConsistency consistency,
+      Supplier<@Nullable ConsulAddress> probedServer) {
+    this.probedServer = probedServer;
     this.servers = servers;
     this.consistency = consistency;
     this.lists = recent();
@@ -82,8 +92,8 @@ final class ServerLookups implements ForwardedLookups {
 
   private <T> Cache<Key, CompletableFuture<T>> recent() {
     return Caffeine.newBuilder()
-        .expireAfterWrite(KEPT_FOR)
-        .maximumSize(KEPT_MAX)
+        .expireAfterWrite(CACHE_TTL)
+        .maximumSize(CACHED_MAX)
         .ticker(servers::nanoTime)
         .executor(Runnable::run)
         .build();
@@ -143,7 +153,7 @@ final class ServerLookups implements ForwardedLookups {
     return get(key.datacenter(), "health", "service", key.name())
         .map(
             response -> {
-              List<ServiceEntry> entries = HealthAnswer.parse(response.body());
+              List<ServiceEntry> entries = HealthResponse.parse(response.body());
               requireNotHidden(entries.isEmpty(), response);
               return List.copyOf(entries);
             });
@@ -171,7 +181,7 @@ final class ServerLookups implements ForwardedLookups {
       throws ConsulException {
     QueryResultJson result = response.as(QueryResultJson.class);
     List<ServiceEntry> entries = new ArrayList<>();
-    result.nodes().forEach(json -> HealthAnswer.addIfValid(json, entries));
+    result.nodes().forEach(json -> HealthResponse.addIfValid(json, entries));
     requireNotHidden(entries.isEmpty(), response);
     return new PreparedQueryResult(
         entries, GoDuration.parse(result.dns().ttl()), Freshness.CURRENT);
@@ -186,7 +196,8 @@ final class ServerLookups implements ForwardedLookups {
 
   private Pending<ConsulResponse> get(String datacenter, String... path) {
     ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path).with(consistency);
-    return servers.send(datacenter.isEmpty() ? request : request.with("dc", datacenter));
+    return servers.send(
+        datacenter.isEmpty() ? request : request.with("dc", datacenter), probedServer.get());
   }
 
   private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
@@ -211,7 +222,9 @@ final class ServerLookups implements ForwardedLookups {
     private final Supplier<Pending<T>> read;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /** It cancels the request, so that a slow datacenter is not held against a server. */
+    /**
+     * Cancels the request, so that a slow remote datacenter does not count as a server's failure.
+     */
     private final Alarm timeout =
         new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));
 

@@ -31,7 +31,10 @@ final class ServerMonitor {
   private final ServerGroup servers;
   private final Runnable onProbed;
 
-  /** Between probes, and their timeout. That leaves a third of maxStale for changing servers. */
+  /**
+   * The probe interval, which is also the probe timeout. It leaves a third of {@code maxStale} for
+   * switching servers.
+   */
   private final Duration interval;
 
   private final OutageGrace grace;
@@ -42,7 +45,7 @@ final class ServerMonitor {
   private @Nullable LeaderContact contact;
   private boolean inContact;
   private boolean outage;
-  private long calmAtNanos;
+  private long recentFailureUntilNanos;
   private int failures;
 
   /** Selects a server. The listener is called after each round of probes. */
@@ -50,7 +53,7 @@ final class ServerMonitor {
     this.servers = servers;
     this.onProbed = onProbed;
     this.interval = interval(maxStale);
-    this.calmAtNanos = servers.nanoTime();
+    this.recentFailureUntilNanos = servers.nanoTime();
     this.grace = new OutageGrace(maxStale);
     this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
     this.nextRound = new Alarm(servers.driver(), this::probe);
@@ -80,14 +83,17 @@ final class ServerMonitor {
     return inContact;
   }
 
-  /** Returns whether it found none. Before the first round ends, both methods return false. */
+  /**
+   * Returns whether the last round of probes found no server with a leader. Until the first round
+   * ends, both this method and {@link #isInContact} return false.
+   */
   boolean isOutage() {
     return outage;
   }
 
   /** Returns whether a selected server failed or restarted within the last three intervals. */
   boolean hasFailedRecently() {
-    return servers.nanoTime() - calmAtNanos < 0;
+    return servers.nanoTime() - recentFailureUntilNanos < 0;
   }
 
   /** Returns how often a selected server has failed or restarted. */
@@ -97,28 +103,30 @@ final class ServerMonitor {
 
   private void noteFailure() {
     failures++;
-    calmAtNanos = servers.nanoTime() + 3 * interval.toNanos();
+    recentFailureUntilNanos = servers.nanoTime() + 3 * interval.toNanos();
   }
 
-  /** Returns what a server reports, but not as current while owners catch up after an outage. */
+  /**
+   * Returns the freshness that a server reports, or stale while owners catch up after an outage.
+   */
   Freshness corrected(Freshness reported) {
     return grace.apply(reported, servers.nanoTime());
   }
 
-  /** Records that a query has failed in a way that it may not at another server. */
+  /** Records that a query has failed in a way that another server might avoid. */
   void onFailure(ConsulAddress failed) {
     noteFailure();
     ConsulAddress other = servers.pick(failed);
     if (selected.equals(failed) && !other.equals(failed)) {
       selected = other;
-      if (!outage) { // otherwise the rounds follow each other closely, and try every server
+      if (!outage) { // during an outage, rounds already follow closely and try every server
         round.cancel();
         nextRound.set(0);
       }
     }
   }
 
-  /** Starts a round of probes. The next ones follow by themselves. */
+  /** Starts a round of probes. Each round schedules the next one. */
   void probe() {
     round = probeOrReplace(selected);
     round.onResult(this::onRound, failure -> onRound(false));
@@ -137,7 +145,10 @@ final class ServerMonitor {
     onProbed.run();
   }
 
-  /** Only a better server replaces the selected one, because each change repeats every query. */
+  /**
+   * Probes the selected server, and replaces it only with a better one, because a switch repeats
+   * every query.
+   */
   private Pending<Boolean> probeOrReplace(ConsulAddress current) {
     return probe(current)
         .then(
@@ -178,20 +189,20 @@ final class ServerMonitor {
             });
   }
 
-  /** Returns a read of the checks of a node that does not exist. It needs no ACL rule. */
+  /** Returns the probe: a read of the checks of a nonexistent node, which needs no ACL rule. */
   ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
     return ConsulRequest.get(timeout, "health", "node", "_probe").with(ReadConsistency.STALE);
   }
 
   private Pending<Optional<LeaderContact>> probe(ConsulAddress server) {
-    long askedAt = servers.nanoTime();
+    long sentAt = servers.nanoTime();
     return servers
         .sendTo(server, probeRequest())
         .map(
             response ->
                 Optional.of(
-                    LeaderContact.of(server, askedAt, response.headers(), ReadConsistency.STALE)))
+                    LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE)))
         .recover(
             e -> {
               log.debug("could not probe Consul server {}: {}", server, e.getMessage());

@@ -8,7 +8,7 @@ import java.util.Set;
  * reachable then knows which services belong to Consul. Used by one thread at a time.
  */
 public interface ServiceNameStore {
-  /** Keeps nothing. */
+  /** A store that keeps nothing. */
   ServiceNameStore NONE =
       new ServiceNameStore() {
         @Override
@@ -20,7 +20,7 @@ public interface ServiceNameStore {
         public void write(Set<String> names) {}
       };
 
-  /** The stored names; empty if none were written or they cannot be read. */
+  /** Returns the stored names, or empty if none were written or they cannot be read. */
   Optional<Set<String>> read();
 
   /**

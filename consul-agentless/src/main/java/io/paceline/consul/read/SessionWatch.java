@@ -47,10 +47,10 @@ import org.slf4j.LoggerFactory;
 final class SessionWatch {
   private static final Logger log = LoggerFactory.getLogger(SessionWatch.class);
 
-  /** The list changes with every lock in the datacenter, so it is not read again at once. */
+  /** The pause between two reads of the list, which changes with every lock in the datacenter. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** Lengthens that pause for each node that had to be read. */
+  /** How much longer the pause becomes for each node whose sessions had to be read. */
   private static final long PAUSE_PER_NODE_NANOS = Duration.ofMillis(50).toNanos();
 
   private enum Verdict {
@@ -116,7 +116,7 @@ final class SessionWatch {
     return none;
   }
 
-  /** Sets which nodes belong to members that are known to run. */
+  /** Sets the test for nodes whose member is known to be running. */
   void trust(Predicate<NodeEntry> nodes) {
     hasLiveMember = nodes;
   }
@@ -124,7 +124,7 @@ final class SessionWatch {
   /**
    * Sets the instances that a query has found.
    *
-   * @return whether it is known for all of them whether their session has ended
+   * @return true if the state of every instance's session is known
    */
   boolean track(String query, List<ServiceEntry> entries) {
     Set<Owner> now = new LinkedHashSet<>();
@@ -179,7 +179,10 @@ final class SessionWatch {
     return new Key(Names.lowerCase(entry.node().name()), NodeIdentity.sessionName(member));
   }
 
-  /** Follows the members and the selected server. Call it after each round of probes. */
+  /**
+   * Adapts to changes of the members and of the selected server. Call it after each round of
+   * probes.
+   */
   void onProbed() {
     if (serverFailures != monitor.failures()) { // the query may wait for an index that never comes
       serverFailures = monitor.failures();
@@ -298,7 +301,7 @@ final class SessionWatch {
     readNextNode();
   }
 
-  /** The next list brings all of these nodes up again. */
+  /** Drops the pending reads of nodes. The next list of sessions queues them again. */
   private void onNodeFailure(ConsulException e) {
     toRead.clear();
     listRead.cancel();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the results of the queries into snapshots. The work for a result is proportional to its
- * size, whatever else is shown. A service that has a query of its own is shown from that, and any
- * other from the query for everything. Names are in lower case.
+ * size, whatever else is shown. A service's own query takes precedence over the query for
+ * everything. Names are in lower case.
  *
  * <p>It belongs to the driver's thread.
  */
@@ -42,7 +42,7 @@ final class SnapshotPublisher {
   private final Map<String, Result> results = new HashMap<>();
   private final Map<String, Freshness> freshness = new HashMap<>();
 
-  /** For each node, how often the results have it. */
+  /** For each node, how many times it occurs in the results. */
   private final Map<String, Integer> nodeUses = new HashMap<>();
 
   private final List<Consumer<String>> serviceListeners = new ArrayList<>();
@@ -74,7 +74,7 @@ final class SnapshotPublisher {
     return results.get(query);
   }
 
-  /** Returns whether the query for everything has a result that says all about this service. */
+  /** Returns whether the query for everything has a result that fully covers this service. */
   boolean everythingCovers(String service) {
     return results.containsKey(ALL) && (!isFiltered() || everything.containsKey(service));
   }
@@ -159,7 +159,7 @@ final class SnapshotPublisher {
     }
   }
 
-  /** Applies the instances of this process to all results, until it is called with null. */
+  /** Applies the instances of this process to all results. Null ends the overlay. */
   void overlay(@Nullable OwnInstances now) {
     OwnInstances before = own;
     own = now;
@@ -205,9 +205,10 @@ final class SnapshotPublisher {
   }
 
   /**
-   * What was read, and how far it can be trusted.
+   * The data that was read from Consul, with its freshness.
    *
-   * @param filtered whether ACLs have shortened the lists, so that they deny no service
+   * @param filtered whether ACLs have shortened the lists, so that a missing service is not known
+   *     to be absent
    */
   private record Snapshot(
       long version,

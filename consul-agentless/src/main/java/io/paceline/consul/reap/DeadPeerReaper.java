@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Gossip has reported that the member has failed, has left or no longer uses Consul, and the
  *       node has not been registered again since. This takes seconds: five members act in turn, 3 s
- *       apart. A report of a failure counts only while the own gossip catalog is current.
+ *       apart. A report of a failure counts only while the local gossip catalog is current.
  *   <li>The node has no session. This needs no history, so it covers every other case: no gossip,
- *       missed events, a mass failure, a member that this one never knew. A process that runs
+ *       missed events, a mass failure, a member that the local one never knew. A process that runs
  *       outside this cluster, or is cut off from it, renews its session and is not touched.
  * </ol>
  *
@@ -61,19 +61,22 @@ public final class DeadPeerReaper implements AutoCloseable {
   /** How long a critical node stays in the catalog, on average. */
   private static final long REMOVE_AFTER = 10 * MINUTE;
 
-  /** How long a token that may not read sessions keeps the reaper from looking for ended ones. */
+  /** How long the reaper stops looking for ended sessions if its token may not read sessions. */
   private static final long BLIND_PAUSE = 5 * MINUTE;
 
-  /** Its interval is about a year; later ranks would overflow. */
+  /** Caps the rank. This rank's interval is about a year, and higher ranks would overflow. */
   private static final int SWEEP_RANK_MAX = 1_000;
 
   /** Limits a reaper to ten inspections, and so to ten writes, per second. */
   private static final long STEP_GAP = SECOND / 10;
 
-  /** Further orphans are found by a later sweep. */
+  /** Limits the orphans that are tracked at once. A later sweep finds the rest. */
   private static final int ORPHANS_MAX = 10_000;
 
-  /** Short, because the leader may have failed with the member and an election takes seconds. */
+  /**
+   * The first retry delay. It is short, because the leader may have failed together with the
+   * member, and an election takes only seconds.
+   */
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
@@ -90,7 +93,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   private enum Report {
     FAILED,
     LEFT,
-    /** Nothing, so the session decides. */
+    /** Gossip has reported nothing, so the session decides. */
     NONE
   }
 
@@ -114,7 +117,7 @@ public final class DeadPeerReaper implements AutoCloseable {
       return Math.max(inspectAt - now(), report == Report.NONE ? pausedUntil - now() : 0);
     }
 
-    /** False once the member has come back, which may happen during an inspection. */
+    /** Returns false once the member has come back, which may happen during an inspection. */
     boolean isOrphan() {
       return equals(orphans.get(member));
     }
@@ -136,8 +139,9 @@ public final class DeadPeerReaper implements AutoCloseable {
   private Pending<Done> step = Pending.done();
   private long steppedAt;
   private long sweptAt;
-  private long sweepWithin = Long.MAX_VALUE; // of sweptAt, whatever the rank
-  private long pausedUntil; // after a denial, which the next orphan would probably get too
+  private long sweepWithin =
+      Long.MAX_VALUE; // the longest time from sweptAt to the next sweep, whatever the rank
+  private long pausedUntil; // set after an ACL denial, which the next orphan would probably get too
   private boolean denialLogged;
   private boolean closed;
   private volatile Counts counts = new Counts(0, 0);
@@ -152,7 +156,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     servers.driver().execute(this::start);
   }
 
-  /** The first sweep leaves time to join the cluster and to open the session. */
+  /** Schedules the first sweep, late enough to join the cluster and to open the session first. */
   private void start() {
     steppedAt = now() - STEP_GAP;
     pausedUntil = now();
@@ -161,7 +165,10 @@ public final class DeadPeerReaper implements AutoCloseable {
     scheduleStep();
   }
 
-  /** Adds the reports of gossip. Members with access to this datacenter of Consul take turns. */
+  /**
+   * Starts using the reports of gossip as evidence. Members with access to this datacenter of
+   * Consul take turns.
+   */
   public void follow(Cluster cluster, String consulDatacenter) {
     servers
         .driver()
@@ -231,14 +238,17 @@ public final class DeadPeerReaper implements AutoCloseable {
     }
   }
 
-  /** The first in the queue sweeps at once. Many processes without a session may have woken up. */
+  /**
+   * Schedules a sweep: at once for the first process in the queue, and after a random delay for the
+   * others, because many processes without a session may have been woken together.
+   */
   private void onSessionEnded() {
     long delay = queue.position() == 0 ? 0 : servers.random().nextLong(5 * SECOND);
     sweepWithin = Math.max(2 * SECOND, now() - sweptAt + delay);
     scheduleStep();
   }
 
-  /** The alive members that write to Consul. */
+  /** Returns the alive members that write to Consul. */
   private List<String> writers() {
     return members.keySet().stream().filter(this::maintainsItsNode).toList();
   }
@@ -277,7 +287,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     return Math.max(sweptAt + interval - now(), pausedUntil - now());
   }
 
-  /** A member that has just failed waits neither for a sweep nor for its findings. */
+  /** Runs the next sweep or inspection. A member that gossip has reported goes first. */
   private void step() {
     steppedAt = now();
     Optional<Orphan> due =
@@ -355,7 +365,7 @@ public final class DeadPeerReaper implements AutoCloseable {
         .then(record -> record.isPresent() ? decide(orphan, record.get()) : forget(orphan));
   }
 
-  /** A later sweep finds the node again if its session ends. */
+  /** Stops tracking the orphan. A later sweep finds its node again if its session ends. */
   private Pending<Done> forget(Orphan orphan) {
     orphans.remove(orphan.member, orphan);
     return Pending.done();
@@ -380,7 +390,8 @@ public final class DeadPeerReaper implements AutoCloseable {
       onRegistration(orphan, record.version());
       return Pending.done();
     }
-    // While its own view is not current, this member may be the one that was cut off.
+    // While the local gossip catalog is not current, the local member may be the one that is cut
+    // off.
     boolean doubtful = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
     return (doubtful ? hasSession(orphan) : Pending.of(false))
         .then(
@@ -390,7 +401,10 @@ public final class DeadPeerReaper implements AutoCloseable {
                     : repair(orphan, record));
   }
 
-  /** Nothing is written at first sight: the member may refute, or be about to open its session. */
+  /**
+   * Records a version of the node that is new to the reaper, and schedules another inspection.
+   * Nothing is written yet, because the member may refute, or be about to open its session.
+   */
   private void onRegistration(Orphan orphan, long version) {
     if (orphan.version >= 0) {
       orphan.report = Report.NONE; // the process has registered since, so it was running

@@ -23,15 +23,15 @@ final class MassFailureGuard {
     }
   }
 
-  /** A member that crashes repeatedly is one failure. */
+  /** Forgets a member that has come back, so that repeated crashes count as one failure. */
   void onReturn(String member) {
     deaths.remove(member);
   }
 
   /**
-   * Whether too many members have failed.
+   * Returns whether too many members have failed within the last minute.
    *
-   * @param alive the number of alive members; failures older than a minute do not count
+   * @param alive the number of alive members
    */
   boolean isTripped(long nowNanos, int alive) {
     deaths.values().removeIf(diedAt -> nowNanos - diedAt > WINDOW_NANOS);

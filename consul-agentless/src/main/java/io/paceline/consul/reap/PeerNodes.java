@@ -37,7 +37,10 @@ final class PeerNodes {
    * @param liveness absent if the node has no such check
    */
   record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
-    /** Changes with each registration. The incarnation starts again when the node is removed. */
+    /**
+     * Returns a value that changes with each registration. The incarnation would not do, because it
+     * starts again when the node is removed.
+     */
     long version() {
       return node.modifyIndex();
     }
@@ -58,13 +61,15 @@ final class PeerNodes {
   private final ServerGroup servers;
   private final RegistrationConfig own;
 
-  /** Only nodes with the prefix and the cluster of this registration count as peers. */
+  /**
+   * Creates a view of the nodes that have the same prefix and cluster as the given registration.
+   */
   PeerNodes(ServerGroup servers, RegistrationConfig own) {
     this.servers = servers;
     this.own = own;
   }
 
-  /** Lists the members that have a node, with the version of each, as any server knows them. */
+  /** Lists the members that have a node, with the version of each, by a stale read. */
   Pending<Map<String, Long>> list() {
     return servers
         .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
@@ -83,7 +88,7 @@ final class PeerNodes {
     return servers.send(staleRead("session", "list")).map(this::holders);
   }
 
-  /** Returns the members that hold a session in this list, the one with the oldest first. */
+  /** Returns the members that hold a session in this list, ordered from the oldest session. */
   List<String> holders(ConsulResponse sessions) throws ConsulException {
     return sessions.asList(SessionJson.class).stream()
         .sorted(Comparator.comparingLong(SessionJson::createIndex))
@@ -103,7 +108,7 @@ final class PeerNodes {
     return ConsulRequest.get(servers.requestDeadline(), path).with(ReadConsistency.STALE);
   }
 
-  /** Absent unless peers of this cluster may touch the node. */
+  /** Returns the node's member, or empty if the node does not belong to this cluster. */
   private Optional<String> memberOf(NodeJson node) {
     return Optional.ofNullable(node.meta().get("member"))
         .filter(member -> own.cluster().equals(node.meta().get("gossip")))
@@ -126,8 +131,8 @@ final class PeerNodes {
   }
 
   /**
-   * Reads a member's node; absent if there is none that peers of this cluster may touch. The check
-   * is read first, so if the member registers in between, the node's version shows that.
+   * Reads a member's node. The result is empty if this cluster has no such node. The check is read
+   * first, so if the member registers in between, the node's version shows that.
    */
   Pending<Optional<PeerRecord>> read(String member) {
     String livenessId = NodeIdentity.livenessId(member);
@@ -151,15 +156,17 @@ final class PeerNodes {
   }
 
   /**
-   * Turns the liveness critical unless it was written since it was read. That drops its definition,
-   * which the member writes again when it comes back.
+   * Marks the liveness check critical, unless it has been written since it was read. This drops the
+   * check's definition, which the member writes again when it comes back.
    */
   Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
     CheckJson dead = record.liveness().orElseThrow().withResult(HealthStatus.CRITICAL, reason);
     return transact(TxnOpJson.compareAndSet(dead));
   }
 
-  /** Removes the node with all that is on it, unless it was written since it was read. */
+  /**
+   * Removes the node with its services and checks, unless it has been written since it was read.
+   */
   Pending<ConsulResponse> remove(PeerRecord record) {
     return transact(TxnOpJson.compareAndDelete(record.node()));
   }

@@ -31,7 +31,10 @@ final class SessionQueue implements AutoCloseable {
   private Set<String> watched = Set.of();
   private @Nullable ChangeWatch watch;
 
-  /** The listener is called when a watched session ends. Its owner must then line up again. */
+  /**
+   * Creates the queue. When a watched session ends, {@code onEnded} runs, and the caller must call
+   * {@link #lineUp} again.
+   */
   SessionQueue(ServerGroup servers, PeerNodes peers, String self, Runnable onEnded) {
     this.servers = servers;
     this.peers = peers;
@@ -67,7 +70,7 @@ final class SessionQueue implements AutoCloseable {
     }
   }
 
-  /** Returns how many processes stand before this one; 0 unless it has lined up. */
+  /** Returns how many processes are ahead of this one, or 0 if it has not lined up. */
   int position() {
     return position;
   }

@@ -55,7 +55,7 @@ record Drift(
       Collection<CheckJson> writtenChecks,
       NodeServicesJson found,
       List<CheckJson> foundChecks) {
-    // What is ours is removed from these two, so that the foreign ones are left.
+    // Our own entries are removed from these two maps, which leaves the foreign ones.
     Map<String, ServiceJson> services = new LinkedHashMap<>(found.services());
     Map<String, CheckJson> checks = new LinkedHashMap<>();
     foundChecks.forEach(check -> checks.put(check.checkId(), check));
@@ -85,7 +85,7 @@ record Drift(
         List.copyOf(checks.values()));
   }
 
-  /** The same without the items that are about to be overwritten. */
+  /** Returns a copy without the foreign items that are about to be overwritten anyway. */
   Drift withoutForeign(Set<String> serviceIds, Set<String> checkIds) {
     return new Drift(
         nodeLost,
@@ -96,12 +96,14 @@ record Drift(
         foreignChecks.stream().filter(check -> !checkIds.contains(check.checkId())).toList());
   }
 
-  /** Returns a copy that does not object to the liveness check. */
+  /** Returns a copy that ignores the state of the liveness check. */
   Drift withoutLiveness() {
     return new Drift(nodeLost, false, services, checks, foreignServices, foreignChecks);
   }
 
-  /** For the log. The definition of a foreign check may hold secrets. */
+  /**
+   * Describes the drift for the log. It names only IDs, because a foreign check may hold secrets.
+   */
   @Override
   public String toString() {
     List<String> parts = new ArrayList<>();
@@ -133,7 +135,7 @@ record Drift(
 
   private static boolean sameNode(OwnNode own, long incarnation, NodeJson node) {
     return node.id().equals(own.id())
-        && (own.isServers()
+        && (own.isManagedByServers()
             || (node.address().equals(own.address()) && node.meta().equals(own.meta(incarnation))));
   }
 

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * The services and checks on this process's node: those that are wanted, those that the catalog
  * has, and the writes that remove the difference.
  *
- * <p>Each service and each check is an item that fails alone. A failed item has its own backoff,
- * and is written again at once if it changes. Only a failure of the servers fails the result.
+ * <p>Each service and each check is an item that fails independently of the others. A failed item
+ * has its own backoff, and is written again at once if it changes. A whole write fails only if the
+ * servers fail.
  */
 final class NodeContent {
   private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
@@ -47,7 +48,8 @@ final class NodeContent {
    * A pending write.
    *
    * @param action what it does to which item, such as "register service web"
-   * @param content differs if the request does; never logged, because it may hold a token
+   * @param content identifies what the request would write. It is never logged, because it may hold
+   *     a token
    */
   private record Change(String action, Object content, Supplier<Pending<Done>> write) {}
 
@@ -66,7 +68,10 @@ final class NodeContent {
   private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
   private final Map<String, CheckJson> checks = new LinkedHashMap<>();
 
-  /** Also foreign services, and those whose write has failed: it may have been applied. */
+  /**
+   * The services that the node may have. This includes foreign services, and those whose write has
+   * failed, because it may have been applied anyway.
+   */
   private final Set<String> present = new LinkedHashSet<>();
 
   NodeContent(OwnNode node, NodeWriter writer, ConsulDriver driver) {
@@ -100,7 +105,7 @@ final class NodeContent {
     return tokens.getOrDefault(id, ConsulToken.NONE);
   }
 
-  // What is to do.
+  // Pending changes.
 
   private List<ServiceInstance> unwritten() {
     return wanted.services().values().stream().filter(service -> !isWritten(service.id())).toList();
@@ -113,7 +118,10 @@ final class NodeContent {
         .toList();
   }
 
-  /** If a write changes the name, Consul does not answer the blocking queries for the old one. */
+  /**
+   * Returns whether the ID now has another service name. The old service is then removed first,
+   * because Consul would not wake the blocking queries for the old name.
+   */
   private boolean isRenamed(String id) {
     ServiceInstance before = written.get(id);
     ServiceInstance after = wanted.services().get(id);
@@ -139,7 +147,10 @@ final class NodeContent {
         () -> writeOrWithdraw(service, token));
   }
 
-  /** A check stays until its service is written: its replacement may be critical too. */
+  /**
+   * Returns the removals of obsolete checks. A check stays until its service has been written,
+   * because its replacement may be critical too.
+   */
   private List<Change> checkRemovals() {
     Set<String> kept = wantedCheckIds();
     return checks.values().stream()
@@ -171,12 +182,12 @@ final class NodeContent {
     return failure(change).map(failure -> Math.max(0, failure.retryAt() - now)).orElse(0L);
   }
 
-  /** The time until a write is due; {@link Long#MAX_VALUE} if there is none. */
+  /** Returns the time until the next write is due, or {@link Long#MAX_VALUE} if none is pending. */
   long waitNanos() {
     return pending().stream().mapToLong(this::waitNanos).min().orElse(Long.MAX_VALUE);
   }
 
-  /** The services that can share a request, and so a Raft entry. */
+  /** Returns the services that can share one request, and therefore one Raft entry. */
   private List<ServiceInstance> batchable() {
     return unwritten().stream()
         .filter(service -> !token(service.id()).isPresent())
@@ -186,7 +197,7 @@ final class NodeContent {
 
   // Writing.
 
-  /** Writes the node and its liveness check, with a service if that works. */
+  /** Writes the node and its liveness check, together with the first service if possible. */
   Pending<Done> writeNode(long incarnation) {
     List<ServiceInstance> first =
         nodeCheckWrites().isEmpty() ? batchable().stream().limit(1).toList() : List.of();
@@ -200,7 +211,10 @@ final class NodeContent {
         .recover(e -> requireItemsFault(e).then(done -> writer.writeNode(incarnation, null)));
   }
 
-  /** Makes the writes that are due. In this order, no service passes before its checks say so. */
+  /**
+   * Performs the writes that are due. Their order ensures that no service passes before its checks
+   * do.
+   */
   Pending<Done> write() {
     return apply(serviceRemovals())
         .then(done -> apply(nodeCheckWrites()))
@@ -209,7 +223,7 @@ final class NodeContent {
         .then(done -> apply(checkRemovals()));
   }
 
-  /** If an item spoils the batch, the single writes that follow find it. */
+  /** Writes a batch. If one item makes it fail, the single writes that follow isolate that item. */
   private Pending<Done> writeBatch() {
     List<ServiceInstance> batch = batchable();
     return batch.size() > 1
@@ -236,7 +250,11 @@ final class NodeContent {
         .recover(e -> requireItemsFault(e).thenRun(() -> onFailure(change, e)));
   }
 
-  /** Consul answers 500 both to an invalid item and without a leader. A read tells them apart. */
+  /**
+   * Succeeds if the failure was caused by the item, and fails if the servers caused it. Consul
+   * responds with 500 both to an invalid item and when it has no leader, so a read tells the two
+   * apart.
+   */
   private Pending<Done> requireItemsFault(ConsulException e) {
     return switch (e.kind()) {
       case DENIED, REJECTED, CONFLICT -> Pending.done();
@@ -267,8 +285,9 @@ final class NodeContent {
   }
 
   /**
-   * A service that has failed must not stay healthy in Consul because its token was deleted. It is
-   * removed instead, for which the right to write the node is enough.
+   * Writes a service, or removes it if it is critical and its token is denied. A failed service
+   * must not stay healthy in Consul because its token was deleted, and the right to write the node
+   * is enough for the removal.
    */
   private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
     return write(List.of(service), token)
@@ -279,7 +298,10 @@ final class NodeContent {
                     : Pending.failed(e));
   }
 
-  /** Reads the node if necessary, because an earlier run may have written the service. */
+  /**
+   * Removes the service if Consul may show it as healthy. An earlier run may have written it, so
+   * the node is read if necessary.
+   */
   private Pending<Done> withdraw(String id) {
     ServiceInstance last = written.get(id);
     Pending<Boolean> maySeemHealthy =
@@ -365,7 +387,10 @@ final class NodeContent {
         .thenRun(() -> checks.remove(check.checkId()));
   }
 
-  /** Removes everything from a node that stays. A denial fails it after all items were tried. */
+  /**
+   * Removes all services and checks, but keeps the node. A denial fails the result only after all
+   * items have been tried.
+   */
   Pending<Done> removeAll(NodeWriter last) {
     List<Supplier<Pending<Done>>> removals = new ArrayList<>();
     present.forEach(id -> removals.add(() -> last.with(token(id)).removeService(id)));
@@ -382,7 +407,7 @@ final class NodeContent {
         .then(done -> denials.isEmpty() ? Pending.done() : Pending.failed(denials.get(0)));
   }
 
-  /** Replaces the backoffs of the failed writes. */
+  /** Sets the time of the next retry of all failed writes. */
   void retryAt(long at) {
     failures.replaceAll(
         (action, last) -> new Failure(last.content(), last.reason(), last.backoff(), at));
@@ -410,7 +435,7 @@ final class NodeContent {
         .map(all -> all.withoutForeign(wanted.services().keySet(), wantedCheckIds()));
   }
 
-  /** Makes the writes pending that undo the drift. */
+  /** Schedules the writes that undo the drift. */
   void onDrift(Drift drift) {
     drift.services().forEach(written::remove);
     drift.checks().forEach(checks::remove);
@@ -418,18 +443,16 @@ final class NodeContent {
     drift.foreignChecks().forEach(check -> checks.put(check.checkId(), check));
   }
 
-  /**
-   * Everything has to be written again. A service that the node may still have is not forgotten.
-   */
+  /** Schedules a rewrite of everything. Services that the node may still have are remembered. */
   void onNodeLost() {
     written.clear();
     checks.clear();
-    failures.clear(); // without the node, a service's own token was denied
+    failures.clear(); // a service's own token is denied while the node is missing
   }
 
   // State.
 
-  /** Whether the service is wanted, and the catalog has it in that form. */
+  /** Returns whether the service is wanted, and the catalog has it in that form. */
   boolean isWritten(String id) {
     return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
   }
@@ -438,7 +461,9 @@ final class NodeContent {
     return present.contains(id);
   }
 
-  /** Why the servers deny or reject the service in its wanted form, if they do. */
+  /**
+   * Returns the error with which the servers deny or reject the wanted form of the service, if any.
+   */
   Optional<ConsulException> refusal(String id) {
     return Optional.ofNullable(wanted.services().get(id))
         .flatMap(service -> failure(serviceWrite(service)))

@@ -34,7 +34,8 @@ public record NodeEntries(
     Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
     uses.put(livenessId, 1);
     uses.put(
-        NodeIdentity.SERF_HEALTH, 1); // the servers remove its node if that is not in their pool
+        NodeIdentity.SERF_HEALTH,
+        1); // the servers remove a node that has this check but is not in their pool
     Set<String> reserved = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     reserved.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {

@@ -31,7 +31,7 @@ final class NodeWriter {
   private final Duration deadline;
   private final ConsulToken token;
 
-  /** The deadline is that of each request at each server. */
+  /** Creates a writer. The deadline applies to each request to each server. */
   NodeWriter(ServerGroup servers, OwnNode node, Duration deadline) {
     this(servers, node, deadline, ConsulToken.NONE);
   }
@@ -43,12 +43,12 @@ final class NodeWriter {
     this.token = token;
   }
 
-  /** A writer that uses a service's token, if that is present. */
+  /** Returns a writer that uses a service's token, or this process's token if that is empty. */
   NodeWriter with(ConsulToken ofService) {
     return new NodeWriter(servers, node, deadline, ofService);
   }
 
-  /** What the catalog says of our node; its name is empty if there is none. */
+  /** Reads the node from the catalog. The node's name is empty if it does not exist. */
   Pending<NodeServicesJson> readNode(ReadConsistency consistency) {
     return read(consistency, "catalog").map(response -> response.as(NodeServicesJson.class));
   }
@@ -62,12 +62,12 @@ final class NodeWriter {
         .send(ConsulRequest.get(deadline, api, "node", node.name()).with(consistency))
         .recover(
             e ->
-                e.kind() == Kind.NOT_FOUND // how some proxies put it
+                e.kind() == Kind.NOT_FOUND // some proxies report a missing node this way
                     ? Pending.of(new ConsulResponse(200, "null", ConsulResponse.Headers.NONE))
                     : Pending.failed(e));
   }
 
-  /** The node, its liveness and possibly a service, in one entry. */
+  /** Writes the node, its liveness check and possibly a service in one Raft entry. */
   Pending<Done> writeNode(long incarnation, @Nullable ServiceInstance service) {
     return register(() -> node.registration(incarnation, service));
   }
@@ -76,7 +76,7 @@ final class NodeWriter {
     return register(() -> node.update(check));
   }
 
-  /** One entry for one service, a transaction for more. */
+  /** Writes a single service with a register request, and several services with transactions. */
   Pending<Done> writeServices(List<ServiceInstance> services) {
     List<ServiceInstance> alone = new ArrayList<>();
     List<List<TxnOpJson>> batches = new ArrayList<>();
@@ -117,12 +117,15 @@ final class NodeWriter {
     return remove("", id);
   }
 
-  /** The node with all that is on it, and its session: one Raft entry. */
+  /** Removes the node with its services, checks and session, in one Raft entry. */
   Pending<Done> removeNode() {
     return remove("", "");
   }
 
-  /** The token of a service is often deleted with it. The right to write the node is enough. */
+  /**
+   * Deregisters an item, and falls back to this process's token if the service's token is denied.
+   * That token is often deleted with its service, and the right to write the node is enough.
+   */
   private Pending<Done> remove(String serviceId, String checkId) {
     return put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister")
         .recover(

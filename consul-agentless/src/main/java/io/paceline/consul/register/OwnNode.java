@@ -21,11 +21,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of this process's node, services and checks, as Consul's catalog wants it. A field that
- * the servers turned out not to know is left out.
+ * Builds the JSON of this process's node, services and checks for Consul's catalog. Fields that the
+ * servers do not support are omitted.
  */
 public final class OwnNode {
-  /** What may be left out for a server that is older than the field. */
+  /** The fields that may be omitted if the servers are too old to know them. */
   static final Set<String> DROPPABLE = Set.of("SessionName", "Weights", "TaggedAddresses");
 
   private final RegistrationConfig config;
@@ -35,7 +35,7 @@ public final class OwnNode {
   private boolean passing;
 
   /**
-   * @param knowsField whether the servers know a field of {@link #DROPPABLE}
+   * Creates the node. The predicate tells whether the servers know a field of {@link #DROPPABLE}.
    */
   public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
@@ -52,8 +52,11 @@ public final class OwnNode {
     return identity.id();
   }
 
-  /** Whether the servers manage the node, for a LAN pool member. We then write only services. */
-  boolean isServers() {
+  /**
+   * Returns whether the servers manage the node, as they do for a member of their LAN pool. This
+   * process then writes only services.
+   */
+  boolean isManagedByServers() {
     return config.lanPoolNode().isPresent();
   }
 
@@ -73,23 +76,26 @@ public final class OwnNode {
     return config.sessionName();
   }
 
-  /** Whether the servers turn the liveness critical when the session ends. */
+  /** Returns whether the servers turn the liveness check critical when the session ends. */
   boolean isSessionBacked() {
     return knowsField.test("SessionName");
   }
 
   /**
-   * Whether a node in the catalog belongs to this process, or to an earlier run. Members of two
-   * clusters can have the same name, and then derive the same ID.
+   * Returns whether a node in the catalog belongs to this process, or to an earlier run. Members of
+   * two clusters can have the same name, and then derive the same ID.
    */
   public boolean isOurs(String nodeId, Map<String, String> meta) {
     return id().equals(nodeId)
-        && (isServers()
+        && (isManagedByServers()
             || (config.member().equals(meta.get("member"))
                 && config.cluster().equals(meta.get("gossip"))));
   }
 
-  /** A liveness that is passing stays so: a critical one would end the sessions of applications. */
+  /**
+   * Sets the status with which the liveness check is written. A passing check must stay passing,
+   * because a critical one would end the sessions of applications.
+   */
   void setPassing(boolean livenessPassing) {
     passing = livenessPassing;
   }
@@ -107,7 +113,10 @@ public final class OwnNode {
     return meta;
   }
 
-  /** A register request: the node, its liveness, and possibly a service with its checks. */
+  /**
+   * Returns a request that registers the node, its liveness, and possibly a service with its
+   * checks.
+   */
   RegisterJson registration(long incarnation, @Nullable ServiceInstance instance) {
     List<CheckJson> checks = new ArrayList<>(List.of(liveness()));
     if (instance != null) {
@@ -127,9 +136,9 @@ public final class OwnNode {
   }
 
   /**
-   * A register request that leaves the node as it is. If the servers have lost the node, they
-   * create it from this request: the meta then shows that it is ours, and the incarnation 0 that it
-   * must be written again.
+   * Returns a register request that leaves an existing node unchanged. If the servers have lost the
+   * node, they create it from this request. Its metadata then shows that it is ours, and
+   * incarnation 0 shows that it must be written again.
    */
   RegisterJson update(ServiceInstance instance) {
     return update(service(instance), checks(instance));
@@ -141,19 +150,19 @@ public final class OwnNode {
 
   private RegisterJson update(@Nullable ServiceJson service, List<CheckJson> checks) {
     return new RegisterJson(
-        isServers() ? null : id(),
+        isManagedByServers() ? null : id(),
         name(),
         address(),
         null,
         null,
-        isServers() ? null : meta(0),
+        isManagedByServers() ? null : meta(0),
         service,
         null,
         checks,
         /* skipNodeUpdate= */ true);
   }
 
-  /** A service with its checks as operations of a transaction. */
+  /** Returns the operations of a transaction that write a service with its checks. */
   List<TxnOpJson> operations(ServiceInstance instance) {
     List<TxnOpJson> operations = new ArrayList<>();
     operations.add(TxnOpJson.set(name(), service(instance)));
@@ -162,8 +171,8 @@ public final class OwnNode {
   }
 
   /**
-   * A new check is critical until the session exists. Then the servers turn it passing, or this
-   * process does if they are too old for that.
+   * Returns the liveness check. A new check is critical until the session exists. Then the servers
+   * turn it passing, or this process does if they are too old for that.
    */
   private CheckJson liveness() {
     return CheckJson.forServers(
@@ -174,16 +183,19 @@ public final class OwnNode {
         isSessionBacked() ? sessionName() : null);
   }
 
-  /** Whether the liveness check is missing or not passing, if this process maintains it. */
+  /** Returns whether the liveness check is missing or not passing, if this process maintains it. */
   boolean isLivenessLost(List<CheckJson> found) {
-    return !isServers()
+    return !isManagedByServers()
         && found.stream()
             .noneMatch(
                 check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
   }
 
-  /** Whether the liveness check passes although no session backs it, as it does on old servers. */
-  boolean isPassingByOwnWord(List<CheckJson> found) {
+  /**
+   * Returns whether the liveness check passes although no session backs it, as it does on old
+   * servers.
+   */
+  boolean isPassingWithoutSession(List<CheckJson> found) {
     return !isLivenessLost(found)
         && found.stream()
             .noneMatch(
@@ -198,7 +210,7 @@ public final class OwnNode {
         /* behavior= */ "delete",
         /* lockDelay= */ "0s",
         /* nodeChecks= */ List.of(),
-        /* checks= */ List.of()); // else: serfHealth, which this node does not have
+        /* checks= */ List.of()); // the default is serfHealth, which this node lacks
   }
 
   public ServiceJson service(ServiceInstance instance) {
@@ -210,7 +222,7 @@ public final class OwnNode {
     return NodeEntries.of(instances, livenessId());
   }
 
-  /** The checks of one of the {@link #entries}. */
+  /** Returns the checks of one of the {@link #entries}. */
   public List<CheckJson> checks(ServiceInstance instance) {
     return instance.checks().stream()
         .map(check -> CheckJson.forServers(name(), instance.id(), instance.service(), check))

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine that keeps this process's node in Consul's catalog as it should be (Consul:
+ * The engine that keeps this process's node in Consul's catalog in its desired state (Consul:
  * anti-entropy). It belongs to the thread of the servers' driver.
  *
  * <p>The node goes through the {@linkplain Stage stages} below. It starts unwanted, so a process
@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * on. A node that is lost, or that a peer has marked critical, is claimed and written again.
  *
  * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
- * the latest wishes and runs those of the {@linkplain Task tasks} that are due. Each task fails
- * alone, and is retried indefinitely with its own backoff. Only the renewal of the {@link Session}
- * and a watch of the node's checks run beside the rounds.
+ * the latest desired state and runs those of the {@linkplain Task tasks} that are due. Each task
+ * fails independently, and is retried indefinitely with its own backoff. Only the renewal of the
+ * {@link Session} and a watch of the node's checks run concurrently with the rounds.
  *
  * <p>Unchanged entries are not rewritten; only a comparison every 30 s ± 20 % detects their loss.
  * It uses a stale read and confirms differences with the leader, because a follower may lack the
@@ -62,10 +62,13 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long SPREAD_MAX_NANOS = 30 * SECOND;
   private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
 
-  /** Time for a write in progress to finish. If aborted, it could be applied after the removal. */
+  /**
+   * How long a leave waits for a write in progress. An aborted write could be applied after the
+   * removal.
+   */
   private static final long LAST_WRITE_NANOS = SECOND;
 
-  /** Shorter than usual, so that a leave has time to fail over past two servers that hang. */
+  /** The request timeout of a leave. It is short enough to fail over past two servers that hang. */
   private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
 
   private enum Stage {
@@ -81,7 +84,7 @@ public final class RegistrationEngine implements AutoCloseable {
     ALIVE
   }
 
-  /** Something that a round does if it is needed and its time has come. */
+  /** A piece of work that a round runs if it is needed and due. */
   private final class Task {
     final BooleanSupplier needed;
     final Supplier<Pending<Done>> work;
@@ -123,13 +126,13 @@ public final class RegistrationEngine implements AutoCloseable {
   private final Task openSession;
   private final List<Task> tasks;
 
-  // The wishes, and events that the next round deals with.
+  // The desired state, and the events that the next round handles.
   private Map<String, ServiceInstance> wanted = Map.of();
   private Map<String, ConsulToken> tokens = Map.of();
   private String address;
   private boolean nodeWanted;
   private boolean sessionEnded;
-  private boolean hasNews;
+  private boolean hasUpdates;
 
   private Stage stage = Stage.UNWANTED;
   private long incarnation;
@@ -150,7 +153,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.onRound = onRound;
     this.address = config.address();
     this.node = new OwnNode(config, servers::knowsField);
-    this.nodeWanted = node.isServers();
+    this.nodeWanted = node.isManagedByServers();
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
     this.session = new Session(servers, node, config.sessionTtl(), this::onSessionEnded);
@@ -168,7 +171,7 @@ public final class RegistrationEngine implements AutoCloseable {
     scheduleRound();
   }
 
-  // Wishes and events.
+  // Desired state and events.
 
   /**
    * Sets the desired instances.
@@ -185,13 +188,13 @@ public final class RegistrationEngine implements AutoCloseable {
         task.dueNoLaterThan(SECOND);
       }
     }
-    onNews();
+    onUpdate();
   }
 
   /** Registers the node even if it has no service. */
   public void wantNode() {
     nodeWanted = true;
-    onNews();
+    onUpdate();
   }
 
   /**
@@ -200,17 +203,17 @@ public final class RegistrationEngine implements AutoCloseable {
    */
   public void wantAddress(String value) {
     address = value;
-    onNews();
+    onUpdate();
   }
 
   private void onSessionEnded() {
     sessionEnded = true;
-    onNews();
+    onUpdate();
   }
 
   /**
-   * Ends all backoffs, and compares the node: readers trust the catalog again, which has missed
-   * changes or lost its data.
+   * Ends all backoffs and verifies the node soon. After an outage the catalog may have missed
+   * changes or lost its data, and readers are about to trust it again.
    */
   private void onRecovery() {
     long soon = spread(SPREAD_MAX_NANOS);
@@ -220,7 +223,10 @@ public final class RegistrationEngine implements AutoCloseable {
     scheduleRound();
   }
 
-  /** A real server keeps the session when a peer marks the node, so a renewal does not tell. */
+  /**
+   * Detects that a peer has marked the node critical. The session survives that, so its renewal
+   * would not reveal it.
+   */
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
         && verify.problem == null
@@ -230,8 +236,8 @@ public final class RegistrationEngine implements AutoCloseable {
     }
   }
 
-  private void onNews() {
-    hasNews = true;
+  private void onUpdate() {
+    hasUpdates = true;
     scheduleRound();
   }
 
@@ -241,7 +247,7 @@ public final class RegistrationEngine implements AutoCloseable {
     if (closed || round.isOpen()) {
       return;
     }
-    long wait = hasNews ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
+    long wait = hasUpdates ? 0 : Math.min(verify.waitNanos(), openSession.waitNanos());
     if (wait > 0 && write.needed.getAsBoolean()) {
       long itemWait = isWritten() ? content.waitNanos() : 0;
       wait = Math.min(wait, Math.max(write.waitNanos(), itemWait));
@@ -252,12 +258,13 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void startRound() {
-    round = Pending.done().thenRun(this::takeNews).then(done -> Pending.forEach(tasks, this::run));
+    round =
+        Pending.done().thenRun(this::takeUpdates).then(done -> Pending.forEach(tasks, this::run));
     round.onResult(done -> endRound(), bug -> endRound());
   }
 
-  private void takeNews() {
-    hasNews = false;
+  private void takeUpdates() {
+    hasUpdates = false;
     nodeRefusal = null;
     content.want(wanted.values());
     tokens.forEach(content::useToken);
@@ -267,7 +274,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     if (!address.equals(node.address())) {
       node.moveTo(address);
-      stage = isWritten() && !node.isServers() ? Stage.UNCLAIMED : stage;
+      stage = isWritten() && !node.isManagedByServers() ? Stage.UNCLAIMED : stage;
     }
     if (sessionEnded) {
       loseNode();
@@ -288,7 +295,10 @@ public final class RegistrationEngine implements AutoCloseable {
         .recover(e -> Pending.done().thenRun(() -> onFailure(task, e)));
   }
 
-  /** A refusal is retried at the longest interval, because it lasts until an operator acts. */
+  /**
+   * Schedules a retry. A rejection gets the longest interval, because it lasts until an operator
+   * acts.
+   */
   private void onFailure(Task task, ConsulException e) {
     if (stage != Stage.UNWANTED && tasks.stream().allMatch(one -> one.problem == null)) {
       log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
@@ -334,7 +344,10 @@ public final class RegistrationEngine implements AutoCloseable {
     };
   }
 
-  /** Peers leave the node of a running member alone, so its old services would stay for good. */
+  /**
+   * Looks for a node that an earlier run has left behind. Peers do not touch the node of a running
+   * member, so its old services would otherwise stay indefinitely.
+   */
   private Pending<Done> lookForEarlierNode() {
     return writer
         .readNode(ReadConsistency.STALE)
@@ -351,8 +364,8 @@ public final class RegistrationEngine implements AutoCloseable {
     verify.dueIn(verifyInterval());
     return claim(writer)
         .then(this::dropLeftovers)
-        .then(done -> node.isServers() ? Pending.done() : content.writeNode(incarnation))
-        .thenRun(() -> stage = node.isServers() ? Stage.ALIVE : Stage.WRITTEN);
+        .then(done -> node.isManagedByServers() ? Pending.done() : content.writeNode(incarnation))
+        .thenRun(() -> stage = node.isManagedByServers() ? Stage.ALIVE : Stage.WRITTEN);
   }
 
   /**
@@ -368,7 +381,9 @@ public final class RegistrationEngine implements AutoCloseable {
               boolean exists = !found.node().isEmpty();
               requireOurs(exists, found);
               incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
-              return (exists && !node.isServers() ? isLivenessPassing(reader) : Pending.of(false))
+              return (exists && !node.isManagedByServers()
+                      ? isLivenessPassing(reader)
+                      : Pending.of(false))
                   .map(
                       passing -> {
                         node.setPassing(passing);
@@ -378,7 +393,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
-    if (node.isServers() && !exists) {
+    if (node.isManagedByServers() && !exists) {
       throw new ConsulException(
           Kind.NOT_FOUND,
           "Consul's servers have not yet seen node " + node.name() + " join their LAN pool");
@@ -394,8 +409,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Deals with the services that a claimed node has, and that are no longer wanted. On a dead node
-   * they must go before it is alive again. On one that has stayed alive through a restart, their
+   * Removes the services of a claimed node that are no longer wanted. On a dead node, they must be
+   * removed before it becomes alive again. If the node has stayed alive through a restart, their
    * applications get a short time to register them again.
    */
   private Pending<Done> dropLeftovers(Set<String> found) {
@@ -404,7 +419,9 @@ public final class RegistrationEngine implements AutoCloseable {
       return Pending.done();
     }
     Pending<Boolean> stayedAlive =
-        node.isPassing() ? session.find().map(Optional::isPresent) : Pending.of(node.isServers());
+        node.isPassing()
+            ? session.find().map(Optional::isPresent)
+            : Pending.of(node.isManagedByServers());
     return stayedAlive.then(
         alive ->
             alive
@@ -425,8 +442,9 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Only the creation of a session turns its check passing. If that has not happened, the servers
-   * are too old for such checks, and have ignored the field.
+   * Makes the liveness check pass. Only the creation of a session turns its check passing, so a
+   * reused session is replaced. If a new session has no effect either, the servers are too old for
+   * session checks, and this process writes the status itself.
    */
   private Pending<Done> turnPassing(boolean sessionIsNew) {
     if (node.isSessionBacked() && !sessionIsNew) {
@@ -446,7 +464,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
-              if (node.isPassingByOwnWord(found)) { // readers would trust a check of type "session"
+              if (node.isPassingWithoutSession(
+                  found)) { // readers would trust a check of type "session"
                 servers.dropField("SessionName");
               }
               return !node.isLivenessLost(found);
@@ -461,7 +480,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
   }
 
-  // Comparing.
+  // Verifying.
 
   private Pending<Done> verify() {
     verify.dueIn(verifyInterval());
@@ -470,7 +489,10 @@ public final class RegistrationEngine implements AutoCloseable {
         .then(confirmed -> Pending.done().thenRun(() -> repair(confirmed)));
   }
 
-  /** While the session is being opened, the liveness check is not expected to pass. */
+  /**
+   * Compares the node with what was written. The liveness check is ignored while the session is
+   * still being opened.
+   */
   private Pending<Drift> drift(ReadConsistency consistency) {
     return content
         .drift(incarnation, consistency)
@@ -497,21 +519,21 @@ public final class RegistrationEngine implements AutoCloseable {
     write.dueIn(spread(SPREAD_MAX_NANOS));
   }
 
-  private long spread(long most) {
+  private long spread(long maxNanos) {
     long needed = config.expectedProcesses() * SPREAD_PER_PROCESS_NANOS;
-    return servers.random().nextLong(Math.min(needed, most) + 1);
+    return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
   }
 
   private long verifyInterval() {
     return VERIFY_NANOS * 4 / 5 + servers.random().nextLong(VERIFY_NANOS * 2 / 5);
   }
 
-  // The end.
+  // Stopping.
 
   /**
-   * Stops, and takes the node out of the catalog in one Raft entry, which ends the session too. A
-   * node that the servers keep goes when its member leaves the pool; what is on it goes here. It
-   * fails if the node belongs to another process.
+   * Stops, and takes the node out of the catalog in one Raft entry, which ends the session too. If
+   * the servers manage the node, only its services and checks are removed; the servers remove the
+   * node when its member leaves the pool. The result fails if the node belongs to another process.
    */
   public Pending<Done> leave() {
     stop();
@@ -527,7 +549,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> remove() {
     NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
-    if (node.isServers()) {
+    if (node.isManagedByServers()) {
       return content.removeAll(last);
     }
     return switch (stage) {
@@ -556,7 +578,9 @@ public final class RegistrationEngine implements AutoCloseable {
 
   // The state after a round.
 
-  /** Returns whether the catalog has this instance, in just this form, on a node that is alive. */
+  /**
+   * Returns whether the catalog has this instance, in exactly this form, on a node that is alive.
+   */
   public boolean has(ServiceInstance instance) {
     return hasNode() && content.isWanted(instance) && content.isWritten(instance.id());
   }
@@ -566,7 +590,7 @@ public final class RegistrationEngine implements AutoCloseable {
     return stage == Stage.ALIVE && !sessionEnded;
   }
 
-  /** Returns whether the catalog has all that is wanted, which may be nothing. */
+  /** Returns whether the catalog has the whole desired state, which may be empty. */
   public boolean isComplete() {
     return nodeWanted
         ? hasNode() && wanted.values().stream().allMatch(this::has)
@@ -583,10 +607,10 @@ public final class RegistrationEngine implements AutoCloseable {
     return content
         .refusal(instance.id())
         .or(() -> Optional.ofNullable(nodeRefusal))
-        .filter(refusal -> !hasNews && content.isWanted(instance)); // a new token may help
+        .filter(refusal -> !hasUpdates && content.isWanted(instance)); // a new token may help
   }
 
-  /** Returns what keeps the catalog from having everything, if anything does. */
+  /** Returns the error that keeps the catalog from reaching the desired state, if there is one. */
   public Optional<String> problem() {
     return tasks.stream()
         .flatMap(task -> Optional.ofNullable(task.problem).stream())

@@ -38,7 +38,10 @@ final class Session {
   private boolean failing;
   private Pending<?> renewal = Pending.done();
 
-  /** The listener is called when a renewal shows that Consul has ended the session. */
+  /**
+   * Creates a session that is not open yet. {@code onEnded} runs when a renewal shows that Consul
+   * has ended it.
+   */
   Session(ServerGroup servers, OwnNode node, Duration ttl, Runnable onEnded) {
     this.servers = servers;
     this.node = node;
@@ -74,7 +77,9 @@ final class Session {
         : servers.send(put("{}", "session", "destroy", held)).thenRun(() -> {});
   }
 
-  /** Ends the backoff of a failed renewal: readers distrust the node if its session has ended. */
+  /**
+   * Shortens the backoff of a failed renewal, because readers distrust a node without a session.
+   */
   void retryWithin(long nanos) {
     if (failing && nextRenewal.isSet()) {
       nextRenewal.setNoLaterThan(nanos);
@@ -121,7 +126,7 @@ final class Session {
             });
   }
 
-  /** The result is whether the session still exists. */
+  /** Renews a session. The result tells whether it still exists. */
   private Pending<Boolean> renew(String session) {
     return servers
         .send(put("", "session", "renew", session))
@@ -151,7 +156,10 @@ final class Session {
     }
   }
 
-  /** Consul ends a session after twice its TTL, so three renewals in a row may fail. */
+  /**
+   * Schedules the next renewal. Consul ends a session after twice its TTL, so three renewals in a
+   * row may fail.
+   */
   private void onRenewed() {
     backoff.reset();
     failing = false;
@@ -167,8 +175,8 @@ final class Session {
   private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     failing = true;
-    boolean patient = servers.nanoTime() - renewedAt > 2 * ttlNanos;
+    boolean overdue = servers.nanoTime() - renewedAt > 2 * ttlNanos;
     long retry = Math.min(backoff.nextNanos(), ttlNanos / 6);
-    nextRenewal.set(patient ? servers.random().nextLong(ttlNanos + 1) : retry);
+    nextRenewal.set(overdue ? servers.random().nextLong(ttlNanos + 1) : retry);
   }
 }

@@ -1,8 +1,8 @@
 package io.paceline.consul.status;
 
 /**
- * A failed request to Consul. Whether the server changed anything is unknown for {@link
- * Kind#UNREACHABLE} and {@link Kind#SERVER_ERROR}; for the other kinds it did not.
+ * A failed request to Consul. After {@link Kind#UNREACHABLE} or {@link Kind#SERVER_ERROR}, the
+ * server may have executed the request. After the other kinds, it has changed nothing.
  *
  * <p>Callers see it as the cause of a failed future, or when they wait for a registration.
  */
@@ -18,43 +18,44 @@ public final class ConsulException extends Exception {
      * status code. Another server may succeed.
      */
     BAD_RESPONSE,
-    /** 500: no leader, or the server could not reach it. */
+    /** Status 500: there is no leader, or the server could not reach it. */
     SERVER_ERROR,
-    /** 429: too many connections or requests for this server. */
+    /** Status 429: this server has too many connections or requests. */
     RATE_LIMITED,
     /**
-     * Consul's own 503: the leader is overloaded. Other servers would forward to the same leader.
+     * Status 503 from Consul itself: the leader is overloaded. Other servers would forward to the
+     * same leader.
      */
     OVERLOADED,
-    /** 403, or a response whose results were all filtered by ACLs. */
+    /** Status 403, or a response whose results were all filtered by ACLs. */
     DENIED,
-    /** 401: the request concerns ACLs, and the servers have none. */
+    /** Status 401: the request concerns ACLs, and the servers have none. */
     ACLS_DISABLED,
-    /** 404. */
+    /** Status 404: the resource does not exist. */
     NOT_FOUND,
-    /** 409: the index of a compare-and-set did not match. */
+    /** Status 409: the index of a compare-and-set did not match. */
     CONFLICT,
-    /** 400, 405 or 413: the request is invalid, so retrying does not help. */
+    /** Status 400, 405 or 413: the request is invalid, so retrying does not help. */
     REJECTED,
-    /** Cancelled or closed locally. */
+    /** The request was cancelled, or the client was closed. */
     CANCELLED
   }
 
   private final Kind kind;
 
-  /** A failure without a cause. */
+  /** Creates an exception without a cause. */
   public ConsulException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }
 
-  /** A failure with its cause. */
+  /** Creates an exception with the given cause. */
   public ConsulException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /** The machine-readable cause. */
+  /** Returns the kind of failure. */
   public Kind kind() {
     return kind;
   }

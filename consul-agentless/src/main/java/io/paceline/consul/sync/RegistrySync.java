@@ -77,7 +77,7 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Starts syncing. The caller closes the registration and the catalog afterwards.
+   * Starts syncing. Close the sync before the registration and the catalog.
    *
    * @param catalog shows changes to the local instances without waiting for Consul; a new instance
    *     appears there when Consul has accepted it
@@ -93,10 +93,10 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Checks a local instance before it enters gossip, so that its owner learns what Consul would
+   * Validates a local instance before it enters gossip, so that its owner learns what Consul would
    * reject. An instance that is not written to Consul is not checked.
    *
-   * @throws IllegalArgumentException naming Consul's rule
+   * @throws IllegalArgumentException if the instance breaks one of Consul's rules
    */
   public static void requireValid(ServiceInstance instance) {
     if (belongsInConsul(instance)) {
@@ -105,8 +105,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * An import from multicast DNS is not written, because any device on the link could announce a
-   * service that Consul's ACLs protect. An external node is registered in Consul directly.
+   * Returns whether an instance is written to Consul. An import from multicast DNS is not written,
+   * because any device on the link could announce a service that Consul's ACLs protect. An external
+   * node is registered in Consul directly.
    */
   private static boolean belongsInConsul(ServiceInstance instance) {
     return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
@@ -233,8 +234,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * The registry delays a change that affects only a check's output. Consul gets it no sooner than
-   * gossip does, because each write wakes every watcher of the service.
+   * Returns the instance with the check outputs that gossip has published. The registry delays a
+   * change that affects only a check's output. Consul gets it no sooner than gossip does, because
+   * each write wakes every watcher of the service.
    */
   private static ServiceInstance withPublishedOutputs(
       ServiceInstance instance, CatalogSnapshot snapshot, String member) {
@@ -256,7 +258,7 @@ public final class RegistrySync implements AutoCloseable {
     return instance.toBuilder().checks(checks).build();
   }
 
-  /** A rejected instance is logged once, and again after it changes. */
+  /** Registers an instance. If it is rejected, that is logged once, and again after it changes. */
   private void register(ServiceInstance instance) {
     try {
       CompletableFuture<Void> unused =

@@ -19,9 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of Consul's JSON. */
-final class HealthAnswerTest {
+final class HealthResponseTest {
   private static List<ServiceEntry> parse(String json) throws ConsulException {
-    return HealthAnswer.parse(json);
+    return HealthResponse.parse(json);
   }
 
   @Test

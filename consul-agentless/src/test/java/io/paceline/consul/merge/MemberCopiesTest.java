@@ -105,7 +105,7 @@ final class MemberCopiesTest {
 
     ServiceView corrected = copies.corrected(view(copyAt("10.0.0.1")));
 
-    assertThat(copies.lackWhatMembersHave(corrected)).isTrue();
+    assertThat(copies.lacksExpectedInstance(corrected)).isTrue();
     assertThat(copies.unwritten(corrected)).containsExactly("gossip:peer:successor");
   }
 

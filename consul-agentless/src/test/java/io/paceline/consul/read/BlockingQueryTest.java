@@ -101,7 +101,7 @@ final class BlockingQueryTest {
 
   private boolean answer(ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
-    return web.onAnswer(clock.getAsLong(), headers, found);
+    return web.onResponse(clock.getAsLong(), headers, found);
   }
 
   @Test
@@ -352,7 +352,7 @@ final class BlockingQueryTest {
   void known_leader_means_nothing_on_a_default_read() throws ConsulException {
     BlockingQuery fresh = followed(ReadConsistency.DEFAULT);
     fresh.next(A, clock.getAsLong());
-    fresh.onAnswer(clock.getAsLong(), headers(1, false, 0, false), ONE);
+    fresh.onResponse(clock.getAsLong(), headers(1, false, 0, false), ONE);
     assertThat(fresh.freshness(clock.getAsLong()).isCurrent()).isTrue();
   }
 

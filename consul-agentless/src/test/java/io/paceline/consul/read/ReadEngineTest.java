@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.model.ConsulModel;
@@ -289,6 +290,28 @@ final class ReadEngineTest {
     put(consul, "web", 81);
 
     reader.within(30, () -> port("web") == 81);
+  }
+
+  @Test
+  void forwarded_lookups_leave_a_server_that_has_gone_silent() {
+    ForwardedLookups lookups = reader.catalog.source().forwardedLookups().orElseThrow();
+    List<String> lookedUpAt = new ArrayList<>();
+    reader.driver.script =
+        (server, request) -> {
+          if (request.target().contains("/health/service/remote")) {
+            lookedUpAt.add(server.host());
+          }
+          return Optional.empty();
+        };
+    var unusedFirst = lookups.service("", "remote");
+    reader.pass(2);
+    reader.driver.silentServers.add(lookedUpAt.get(0));
+    reader.pass(30);
+
+    var unusedSecond = lookups.service("", "remote");
+    reader.pass(1);
+
+    assertThat(lookedUpAt).hasSize(2).doesNotHaveDuplicates();
   }
 
   @Test
