@@ -12,21 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The user's tags together with those that the node sets while it runs, so that a change of one
- * keeps the others. Thread-safe.
+ * Combines the user's tags with the reserved ones that the node sets while it runs, so that
+ * changing one kind keeps the other. Thread-safe.
  */
 final class AnnouncedTags {
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
   private Map<String, String> own;
   private Map<String, Set<String>> incompleteBySource = Map.of();
 
-  /** An empty value stands for an absent tag, which the user cannot set either. */
+  /**
+   * The reserved tags. An empty value means that the tag is absent but still closed to the user.
+   */
   private Map<String, String> reserved =
       new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
 
-  /**
-   * @param announcer throws if the tags are invalid; nothing has changed then
-   */
+  /** Creates the tags. If they are invalid, {@code announcer} throws and nothing is changed. */
   AnnouncedTags(
       Map<String, String> own, Function<Map<String, String>, CompletableFuture<Void>> announcer) {
     this.own = own;

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
  * if the report {@link KeyringReport#isComplete is complete}.
  *
  * <p>Each operation queries every member and waits for all responses, up to the query timeout of a
- * few seconds. It throws {@link IllegalArgumentException} if the key does not have 16, 24 or 32
- * bytes. Its future fails with {@link IllegalStateException} if this node has no keys. The report
- * contains the errors of individual members. Safe for use by many threads.
+ * few seconds. An operation throws {@link IllegalArgumentException} if the key does not have 16, 24
+ * or 32 bytes. Its future fails with {@link IllegalStateException} if this node has no keys. The
+ * report contains the errors of individual members. Thread-safe.
  */
 public final class ClusterKeyring {
   private final NodeQueries queries;
@@ -36,7 +36,7 @@ public final class ClusterKeyring {
     return change(KeyOperation.INSTALL, key);
   }
 
-  /** Makes an installed key the primary key, which is used for encryption. */
+  /** Makes an installed key the primary key, which encrypts outgoing messages. */
   public CompletableFuture<KeyringReport> use(byte[] key) {
     return change(KeyOperation.USE, key);
   }

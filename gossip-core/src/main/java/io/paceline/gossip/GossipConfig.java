@@ -55,7 +55,7 @@ import java.util.function.Predicate;
  */
 @AutoValue
 public abstract class GossipConfig {
-  /** The port of memberlist and Serf. */
+  /** The default gossip port of memberlist and Serf. */
   public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
 
   static {
@@ -64,7 +64,9 @@ public abstract class GossipConfig {
 
   GossipConfig() {}
 
-  /** A builder with the defaults: a cluster of one on loopback, with the timing of {@link #lan}. */
+  /**
+   * Returns a builder with the defaults: a one-member cluster on loopback, timed like {@link #lan}.
+   */
   public static Builder builder(String name) {
     return new AutoValue_GossipConfig.Builder()
         .name(name)
@@ -87,76 +89,86 @@ public abstract class GossipConfig {
         .wan(WanConfig.builder().build());
   }
 
-  /** A builder with the timing for one datacenter, the default of Serf and Consul. */
+  /**
+   * Returns a builder with the timing for a single datacenter, which Serf and Consul use by
+   * default.
+   */
   public static Builder lan(String name) {
     return builder(name);
   }
 
-  /** A builder with the timing for a cluster across datacenters. */
+  /** Returns a builder with the timing for a cluster that spans datacenters. */
   public static Builder wan(String name) {
     return builder(name).tuning(GossipTuning.wan().build());
   }
 
-  /** A builder with the timing for a single host, for development and tests. */
+  /** Returns a builder with the timing for a single host, for development and tests. */
   public static Builder local(String name) {
     return builder(name).tuning(GossipTuning.local().build());
   }
 
-  /** A builder initialized with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** The node's name. It must be unique in the cluster; a duplicate causes a name conflict. */
+  /**
+   * Returns the node's name. It must be unique in the cluster; a duplicate causes a name conflict.
+   */
   public abstract String name();
 
-  /** The UDP and TCP address to listen on; port 0 selects a free port. */
+  /** Returns the UDP and TCP address to listen on; port 0 selects a free port. */
   public abstract InetSocketAddress bind();
 
-  /** If absent, the bound address is advertised or, for a wildcard, a private address. */
+  /**
+   * Returns the address to advertise to peers. If it is absent, the node advertises the bound
+   * address, or a private address of the host if it is bound to a wildcard.
+   */
   public abstract Optional<InetSocketAddress> advertise();
 
-  /** The interface or CIDR block in which the node follows address changes. */
+  /** Returns the interface or CIDR block in which the node follows address changes. */
   public abstract Optional<String> network();
 
-  /** The members to join through. Their names are resolved again while the node runs. */
+  /** Returns the members to join through. Their names are resolved again while the node runs. */
   public abstract List<String> seeds();
 
-  /** Further sources of seeds, which are asked repeatedly while the node runs. */
+  /** Returns the additional sources of seeds, which are queried repeatedly while the node runs. */
   public abstract List<SeedProvider> seedProviders();
 
-  /** The node's initial metadata, at most 512 bytes encoded. */
+  /** Returns the node's initial tags, which take at most 512 bytes when encoded. */
   public abstract Map<String, String> tags();
 
-  /** The timers and limits of failure detection and gossip. */
+  /** Returns the timers and limits of failure detection and gossip. */
   public abstract GossipTuning tuning();
 
-  /** How long {@link GossipNode#close} waits for the drain, and then for the leave. */
+  /** Returns how long {@link GossipNode#close} waits for the drain, and then for the leave. */
   public abstract Duration leaveTimeout();
 
-  /** How far a node with keys encrypts its gossip. */
+  /** Returns how strictly a node with keys encrypts its gossip. */
   public abstract Encryption encryption();
 
-  /** Whether unencrypted gossip is allowed on a non-loopback address. */
+  /** Returns whether unencrypted gossip is allowed on a non-loopback address. */
   public abstract boolean allowUnencrypted();
 
-  /** The CIDR blocks that peers must be in; empty allows all. */
+  /** Returns the CIDR blocks that peers must be in. An empty list allows all addresses. */
   public abstract List<String> allow();
 
-  /** The label that separates this cluster from others on the network. */
+  /** Returns the label that separates this cluster from others on the network. */
   public abstract Optional<String> label();
 
-  /** Whether outgoing messages are compressed; peers accept both forms. */
+  /** Returns whether outgoing messages are compressed. Peers accept both forms. */
   public abstract boolean compression();
 
-  /** Whether the node's services run in other processes; see {@link Builder#agent}. */
+  /** Returns whether the node's services run in other processes. See {@link Builder#agent}. */
   public abstract boolean agent();
 
-  /** Where the node stores state across restarts; if absent, nothing is stored. */
+  /**
+   * Returns the directory for state that survives a restart. If it is absent, nothing is stored.
+   */
   public abstract Optional<Path> dataDirectory();
 
-  /** The datacenter whose Consul LAN pool the node joins. */
+  /** Returns the datacenter whose Consul LAN pool the node joins. */
   public abstract Optional<String> consulLanPool();
 
-  /** How the node takes part in linking datacenters. */
+  /** Returns the settings for linking datacenters. */
   public abstract WanConfig wan();
 
   abstract List<Bytes> keys();
@@ -170,7 +182,7 @@ public abstract class GossipConfig {
   /** See {@link Builder#serviceValidator}. */
   public abstract Consumer<ServiceInstance> serviceValidator();
 
-  /** Omits the keys, which are secrets. */
+  /** Returns the settings as text. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
     return "GossipConfig[name=%s, bind=%s, seeds=%s]".formatted(name(), bind(), seeds());
@@ -216,7 +228,7 @@ public abstract class GossipConfig {
   }
 
   /**
-   * The tags announced to peers, given the node's own tags and its bound WAN port.
+   * Returns the tags that are announced to peers, given the node's own tags and its bound WAN port.
    *
    * @throws IllegalArgumentException if they are too large, or Consul would reject one
    */
@@ -236,7 +248,7 @@ public abstract class GossipConfig {
     return requireTags(all);
   }
 
-  /** The datacenter that the node announces at its start. */
+  /** Returns the datacenter that the node announces at its start. */
   final String datacenter() {
     return CatalogPeer.datacenter(announced(tags(), 0));
   }
@@ -285,7 +297,10 @@ public abstract class GossipConfig {
     }
   }
 
-  /** Otherwise all unprotected clusters of a network would become one. */
+  /**
+   * Rejects a provider that lists other clusters unless a key or a label separates them. Otherwise
+   * all unprotected clusters on a network would merge.
+   */
   private void requireSeparable(SeedProvider provider) {
     boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
     boolean separate = encrypted || label().isPresent() || bind().getAddress().isLoopbackAddress();
@@ -316,7 +331,7 @@ public abstract class GossipConfig {
     }
   }
 
-  /** Members dial their gateway at the address that it advertises in gossip. */
+  /** Rejects a WAN address that members cannot reach: they dial a gateway at its gossip address. */
   private void requireReachableInPool(InetSocketAddress wan) {
     InetAddress ip = wan.getAddress();
     InetAddress gossip =
@@ -354,7 +369,7 @@ public abstract class GossipConfig {
     requireAllowed("advertised address", address.getAddress());
   }
 
-  /** Messages cannot carry a zone, and zones are local to each host (RFC 4007). */
+  /** Rejects an IPv6 zone. Messages cannot carry one, and zones are local to a host (RFC 4007). */
   private static void requireNoZone(InetAddress advertised) {
     if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
       throw new IllegalArgumentException(
@@ -364,7 +379,9 @@ public abstract class GossipConfig {
     }
   }
 
-  /** Peers with the same allow-list would reject a node outside it. */
+  /**
+   * Rejects an address outside the allow-list, because peers with the same list would reject it.
+   */
   final void requireAllowed(String what, InetAddress address) {
     if (!joinPolicy().allows(address)) {
       throw new IllegalArgumentException(
@@ -428,7 +445,10 @@ public abstract class GossipConfig {
     }
   }
 
-  /** Builds a configuration; most nodes need a bind address, seeds and a key. Not thread-safe. */
+  /**
+   * A builder for {@link GossipConfig}. Most nodes need only a bind address, seeds and a key. Not
+   * thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
 
@@ -437,40 +457,47 @@ public abstract class GossipConfig {
     /** Replaces the name passed to the preset. */
     public abstract Builder name(String value);
 
-    /** The address to listen on. Default: port 7946 on loopback. */
+    /** Sets the address to listen on. Default: port 7946 on loopback. */
     public abstract Builder bind(InetSocketAddress value);
 
     /**
-     * The host name or IP address to listen on, resolved immediately. Port 0 selects a free port.
+     * Sets the host name or IP address to listen on, resolved immediately. Port 0 selects a free
+     * port.
      */
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
     }
 
-    /** The address advertised from behind NAT. See {@link GossipConfig#advertise()}. */
+    /** Sets the address to advertise from behind a NAT. See {@link GossipConfig#advertise()}. */
     public abstract Builder advertise(InetSocketAddress value);
 
-    /** The host name or IP address to advertise, resolved immediately. */
+    /** Sets the host name or IP address to advertise, resolved immediately. */
     public Builder advertise(String host, int port) {
       return advertise(new InetSocketAddress(host, port));
     }
 
     /**
-     * The interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, from which {@code
-     * bind} was selected (or {@code advertise}, if bound to a wildcard). The node follows changes
-     * of this host's address there. Default: none.
+     * Sets the network interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, in
+     * which the node follows changes of this host's address. It is the one from which {@code bind}
+     * was selected, or {@code advertise} if the node is bound to a wildcard. Default: none.
      */
     public abstract Builder network(String value);
 
-    /** Replaces the seeds, {@code HOST} or {@code HOST:PORT}. Default: none, a cluster of one. */
+    /**
+     * Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. Default: none, so the
+     * node starts a cluster of its own.
+     */
     public abstract Builder seeds(List<String> value);
 
-    /** Replaces the seeds, {@code HOST} or {@code HOST:PORT}. */
+    /** Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. */
     public Builder seeds(String... value) {
       return seeds(List.of(value));
     }
 
-    /** Replaces the providers, whose seeds are used beside {@link #seeds}. Default: none. */
+    /**
+     * Replaces the seed providers, whose seeds are used in addition to {@link #seeds}. Default:
+     * none.
+     */
     public abstract Builder seedProviders(List<SeedProvider> value);
 
     /** Replaces all tags. */
@@ -483,78 +510,85 @@ public abstract class GossipConfig {
       return tags(tags);
     }
 
-    /** The timing of failure detection and gossip. Default: the preset's timing. */
+    /** Sets the timing of failure detection and gossip. Default: the preset's timing. */
     public abstract Builder tuning(GossipTuning value);
 
-    /** One AES key of 16, 24 or 32 bytes; it is copied. */
+    /** Sets a single AES key of 16, 24 or 32 bytes. The array is copied. */
     public Builder key(byte[] value) {
       return keys(List.of(Bytes.copyOf(value)));
     }
 
     /**
-     * Several keys, the primary first: all decrypt, the primary encrypts. With a data directory,
-     * later key rotations survive a restart until other keys are configured here.
+     * Sets several keys, with the primary key first. All keys decrypt, and the primary key
+     * encrypts. If the node has a data directory, later key rotations survive a restart, until
+     * different keys are configured here.
      */
     public abstract Builder keys(List<Bytes> value);
 
     /**
-     * The {@link #keys} as {@code paceline keygen} writes them: one key in base64, or Serf's
-     * keyring, a JSON array of such keys.
+     * Sets the {@link #keys} from text as {@code paceline keygen} writes it: either one key in
+     * base64, or a JSON array of such keys (Serf's keyring format).
      *
-     * @throws IllegalArgumentException if the text is neither; the message does not quote it
+     * @throws IllegalArgumentException if the text has neither form. The message does not quote the
+     *     text
      */
     public Builder keyring(String text) {
       return keys(KeyringFile.parse(text).keys());
     }
 
     /**
-     * How far a node with keys encrypts its gossip. Default: {@link Encryption#REQUIRE}. Lower it
-     * only while you encrypt a running cluster.
+     * Sets how strictly a node with keys encrypts its gossip. Default: {@link Encryption#REQUIRE}.
+     * Lower it only while you encrypt a running cluster.
      */
     public abstract Builder encryption(Encryption value);
 
     /**
      * Accepts packets, streams and members only from these CIDR blocks, such as {@code 10.0.0.0/8}.
-     * Default: from all addresses.
+     * Default: all addresses are allowed.
      */
     public abstract Builder allow(List<String> value);
 
     /**
-     * A hook that decides whether to admit a peer that is new, rejoins or changes its tags
+     * Sets a hook that decides whether to admit a peer that is new, rejoins or changes its tags
      * (memberlist: {@code AliveDelegate}). It runs on the event loop, so it must not block or call
-     * the node. An exception rejects the peer. Without a key, the input is an unverified claim.
+     * the node. An exception rejects the peer. Without a key, the hook's input is only what the
+     * peer claims.
      */
     public abstract Builder accept(Predicate<Member> value);
 
     /**
-     * A hook that checks the peer's member list during a join, under the rules of {@link #accept}
-     * (memberlist: {@code MergeDelegate}). A rejection cancels the push/pull; gossip can still add
-     * members.
+     * Sets a hook that checks the peer's member list during a join, (memberlist: {@code
+     * MergeDelegate}). The restrictions of {@link #accept} apply to it too. A rejection cancels the
+     * push/pull, but gossip can still add individual members.
      */
     public abstract Builder merge(Predicate<List<Member>> value);
 
     /**
-     * Allows a non-loopback address although there is no key, or {@link #encryption} is not {@code
-     * REQUIRE}. Default: false.
+     * Sets whether the node may use a non-loopback address although it has no key, or although
+     * {@link #encryption} is not {@code REQUIRE}. Default: false.
      */
     public abstract Builder allowUnencrypted(boolean value);
 
-    /** Keeps clusters that share a network apart. Default: none. */
+    /** Sets the label that keeps clusters on a shared network apart. Default: none. */
     public Builder label(String value) {
       return label(Arguments.unlessEmpty("label", value));
     }
 
-    /** Whether to compress outgoing messages. Default: true, as in memberlist. */
+    /** Sets whether to compress outgoing messages. Default: true, as in memberlist. */
     public abstract Builder compression(boolean value);
 
     /**
-     * Whether the node's services run in other processes, and so outlive this one. Its peers then
-     * keep them until they declare it dead, so that a quick restart leaves no gap. Default: false,
-     * and peers hide them within milliseconds after this process has died.
+     * Sets whether the node's services run in other processes, and therefore outlive this one. If
+     * so, peers keep the services until they declare the node dead, so a quick restart leaves no
+     * gap. Otherwise peers hide them within milliseconds after this process has died. Default:
+     * false.
      */
     public abstract Builder agent(boolean value);
 
-    /** The directory for state that survives a restart, created if necessary. Default: none. */
+    /**
+     * Sets the directory for state that survives a restart. It is created if necessary. Default:
+     * none.
+     */
     public abstract Builder dataDirectory(Path value);
 
     /**
@@ -574,17 +608,21 @@ public abstract class GossipConfig {
     public abstract Builder checkTargets(Predicate<? super InetAddress> value);
 
     /**
-     * Checks each local service that is registered or updated, for nodes whose services must also
-     * fit another catalog. The change fails with what it throws. It must not block. Default: none.
+     * Sets a validator for each local service that is registered or updated. Use it if the services
+     * must also fit another catalog. If the validator throws, the change fails with that exception.
+     * The validator must not block. Default: none.
      */
     public abstract Builder serviceValidator(Consumer<ServiceInstance> value);
 
-    /** Links to other datacenters. Default: the node imports through the gateways of its pool. */
+    /**
+     * Sets the links to other datacenters. Default: the node imports services through the gateways
+     * of its own datacenter.
+     */
     public abstract Builder wan(WanConfig value);
 
     /**
-     * The time limit of the drain, and of the leave, in {@link GossipNode#close}; zero skips both.
-     * Default: 5 s.
+     * Sets how long {@link GossipNode#close} waits for the drain, and then again for the leave.
+     * Zero skips both. Default: 5 s.
      */
     public abstract Builder leaveTimeout(Duration value);
 

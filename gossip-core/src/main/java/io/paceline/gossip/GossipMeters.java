@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Exposes the metrics of a node in a Micrometer registry: {@code new
- * GossipMeters(node).bindTo(registry)}. The only class of this module that needs Micrometer, which
- * is an optional dependency. Safe for use by many threads.
+ * GossipMeters(node).bindTo(registry)}. This is the only class of this module that needs
+ * Micrometer, which is an optional dependency. Thread-safe.
  *
  * <p>Metrics are read from the node at most once a second for each registry. If the node is closed
  * or does not respond within a second, the last values are reported.
@@ -36,7 +36,7 @@ public final class GossipMeters implements MeterBinder {
 
   private final GossipNode node;
 
-  /** Reads no metrics until {@link #bindTo} is called. */
+  /** Creates the binder. It reads no metrics until {@link #bindTo} is called. */
   public GossipMeters(GossipNode node) {
     this.node = node;
   }
@@ -46,7 +46,7 @@ public final class GossipMeters implements MeterBinder {
     new Binding(registry).refresh();
   }
 
-  /** Empty if they could not be read. */
+  /** Returns the node's metrics, or an empty list if they could not be read. */
   private List<Metric> metrics() {
     try {
       return node.metrics().get(1, TimeUnit.SECONDS);
@@ -76,7 +76,10 @@ public final class GossipMeters implements MeterBinder {
       return values.getOrDefault(key, 0L);
     }
 
-    /** A kind of fault appears at its first occurrence; links and datacenters also disappear. */
+    /**
+     * Reads the metrics, and adds or removes meters. A kind of fault appears when it first occurs,
+     * and links and datacenters come and go.
+     */
     synchronized void refresh() {
       List<Metric> metrics = metrics();
       readNanos = System.nanoTime();

@@ -72,11 +72,12 @@ import org.slf4j.LoggerFactory;
 /**
  * A member of a gossip cluster that runs in this process. It discovers peers, detects their
  * failures, and shares the service catalog with other Paceline nodes. It is a full member of a Serf
- * cluster. Safe for use by many threads; several nodes may run in one JVM.
+ * cluster. It is thread-safe, and several nodes may run in one JVM.
  *
- * <p>Code chained to a future runs on a shared daemon thread unless it names another executor.
- * Invalid arguments throw at the call. A future fails if the state of the node prevents the
- * operation, or if the Lamport time (up to 8 more bytes) takes a message over its size limit.
+ * <p>Code chained to a future runs on a shared daemon thread unless it names another executor. A
+ * method with an invalid argument throws immediately. A future fails if the state of the node
+ * prevents the operation, or if the Lamport time (up to 8 more bytes) pushes a message over its
+ * size limit.
  */
 public final class GossipNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
@@ -94,7 +95,7 @@ public final class GossipNode implements AutoCloseable {
   private final AnnouncedTags announcedTags;
   private final SharedThreads.Lease sharedThreads;
 
-  /** Before it is set, a leave would notify no peer. */
+  /** Whether gossip has started. Before that, a leave would notify no peer. */
   private volatile boolean gossiping;
 
   private GossipNode(GossipConfig config, NodeStore store) throws IOException {
@@ -164,7 +165,10 @@ public final class GossipNode implements AutoCloseable {
     catalog.restore(store.lastRegistrations()).join(); // before any other request
   }
 
-  /** A node that has left, and is started without seeds, is meant to be a cluster of its own. */
+  /**
+   * Returns the stored state of the previous run. A node that has left, and is restarted without
+   * seeds, is meant to start a cluster of its own.
+   */
   private PreviousRun previousRun() throws IOException {
     PreviousRun stored = store.previousRun();
     return stored.kind() == PreviousRun.Kind.LEFT && !config.hasSeeds()
@@ -178,8 +182,8 @@ public final class GossipNode implements AutoCloseable {
    * catalog of the cluster has arrived.
    *
    * @throws IllegalArgumentException if a seed is on another host and the node is bound to loopback
-   * @throws IllegalStateException naming a library that is missing from the class path
-   * @throws java.net.BindException if the port is in use; the message names it
+   * @throws IllegalStateException if a required library is missing from the class path
+   * @throws java.net.BindException if the port is in use
    * @throws IOException if the node cannot listen or its data directory cannot be used
    */
   public static GossipNode start(GossipConfig config) throws IOException {
@@ -189,8 +193,9 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start}, with the same errors, but peers see nothing of the node until {@link
-   * #startGossip}. In between, a process can start other servers that may fail.
+   * Binds the ports like {@link #start}, and fails in the same ways, but stays invisible to peers
+   * until {@link #startGossip} is called. In between, a process can start other servers that may
+   * fail.
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
     RequiredLibraries.of("gossip")
@@ -207,7 +212,10 @@ public final class GossipNode implements AutoCloseable {
     }
   }
 
-  /** Starts to respond to peers and joins in the background. Call it once, after {@link #bind}. */
+  /**
+   * Starts responding to peers, and joins the cluster in the background. Call this method once,
+   * after {@link #bind}.
+   */
   public void startGossip() {
     gossiping = true;
     store.onGossipStarted();
@@ -221,31 +229,31 @@ public final class GossipNode implements AutoCloseable {
     driver.command(new Command.Rejoin(), () -> null);
   }
 
-  /** The local member's name. */
+  /** Returns the local member's name. */
   public String name() {
     return config.name();
   }
 
   /**
-   * The address that is advertised to peers, with the port that was really bound. It changes if the
-   * node is bound to a wildcard address and this host gets another address.
+   * Returns the address that is advertised to peers, with the port that was actually bound. It
+   * changes if the node is bound to a wildcard address and the host's address changes.
    */
   public InetSocketAddress address() {
     return localMember().address();
   }
 
   /**
-   * Joins through these seeds, {@code HOST} or {@code HOST:PORT} each. The future returns the
-   * number of seeds reached, which is 0 if they resolve only to this node's address. It fails with
-   * an {@link IOException} if none could be reached. Either way they are resolved again in the
-   * background: every 15 seconds, less often in a large cluster, and every few seconds while none
-   * is reached.
+   * Joins a cluster through the given seeds, each written as {@code HOST} or {@code HOST:PORT}. The
+   * future returns the number of seeds reached, which is 0 if they resolve only to this node's
+   * address. It fails with an {@link IOException} if none could be reached. In either case, the
+   * seeds are resolved again in the background: every 15 seconds, less often in a large cluster,
+   * and every few seconds while none is reached.
    *
-   * <p>If this node was a cluster of one, its catalog is unknown until that of the joined cluster
+   * <p>If this node was a cluster of one, its catalog is unknown until the joined cluster's catalog
    * has arrived, or the attempt has failed. Wait for this future, then for {@code
    * catalog().ready()}.
    *
-   * @throws IllegalArgumentException naming the seed, if one is malformed
+   * @throws IllegalArgumentException if a seed is malformed
    */
   public CompletableFuture<Integer> join(List<String> seeds) {
     CompletableFuture<Integer> result = new CompletableFuture<>();
@@ -263,24 +271,24 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * The address of the process that won a name conflict, if the node has closed itself for that
-   * reason; see {@link MembershipListener#onNameLost}.
+   * Returns the address of the process that won a name conflict, if the node has closed itself for
+   * that reason; see {@link MembershipListener#onNameLost}.
    */
   public Optional<InetSocketAddress> nameConflictWinner() {
     return events.nameConflictWinner();
   }
 
-  /** All members in any status, ordered by name. */
+  /** Returns all members in any status, ordered by name. */
   public List<Member> members() {
     return events.state().members();
   }
 
-  /** The local member. */
+  /** Returns the local member. */
   public Member localMember() {
     return events.state().localMember();
   }
 
-  /** A member by its name. */
+  /** Returns the member with the given name, if it is known. */
   public Optional<Member> member(String name) {
     requireNonNull(name, "name");
     return Members.find(members(), name);
@@ -309,9 +317,9 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * Returns the estimated round trips from this node to its peers, from network coordinates
-   * (Vivaldi). While in use, they are at most a second old. There is no estimate for a peer that
-   * has not acked a ping from this node, or that does not run Serf. A closed node keeps its last
-   * estimates.
+   * (Vivaldi). While they are in use, the estimates are at most a second old. There is no estimate
+   * for a peer that has not acked a ping from this node, or that does not run Serf. A closed node
+   * keeps its last estimates.
    */
   public RoundTrips roundTrips() {
     return roundTrips(name());
@@ -343,19 +351,20 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Replaces the local member's tags; peers see them with the next gossip.
    *
-   * @throws IllegalArgumentException if they exceed 512 bytes encoded, or conflict with the tags
-   *     required by Consul's pool
+   * @throws IllegalArgumentException if they exceed 512 bytes when encoded, or conflict with the
+   *     tags required by Consul's pool
    */
   public CompletableFuture<Void> setTags(Map<String, String> tags) {
     return announcedTags.setOwn(tags);
   }
 
   /**
-   * Declares the services of which this member may have more instances than it has registered,
-   * because it imports them from a source that has not responded, such as multicast DNS. Every
-   * member shows them as unknown instead of absent, until a later call for this source omits them.
+   * Declares that this member may have more instances of the given services than it has registered.
+   * Use it when the instances are imported from a source that has not responded yet, such as
+   * multicast DNS. All members then show these services as unknown instead of absent, until a later
+   * call for the same source omits them.
    *
-   * @param source any name; it keeps the calls for several sources apart
+   * @param source an arbitrary name that distinguishes this source from others
    * @throws IllegalArgumentException if a name has a comma, or the names do not fit in the 512
    *     bytes of the member's tags
    */
@@ -364,9 +373,8 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Sets a tag of Paceline's own, which {@link #setTags} does not replace. This is not API.
-   *
-   * @hidden
+   * Sets one of Paceline's reserved tags, which {@link #setTags} does not replace. This method is
+   * not API. @hidden
    */
   @SuppressWarnings("InvalidBlockTag") // javadoc allows it on a method
   public CompletableFuture<Void> setReservedTag(String name, String value) {
@@ -377,7 +385,7 @@ public final class GossipNode implements AutoCloseable {
    * Sends a user event to all members.
    *
    * @param coalesce whether receivers may keep only the latest of several events with this name
-   * @throws IllegalArgumentException if it exceeds 512 bytes encoded
+   * @throws IllegalArgumentException if the encoded event exceeds 512 bytes
    */
   public CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce) {
     Bytes copy = Bytes.copyOf(payload);
@@ -389,7 +397,8 @@ public final class GossipNode implements AutoCloseable {
    * Sends a query to the members, including this node. The future completes with the responses
    * after the request's timeout. It fails if 256 queries are already running.
    *
-   * @throws IllegalArgumentException if it exceeds 1,024 bytes encoded or has a reserved name
+   * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
+   *     name
    */
   public CompletableFuture<Finished> query(QueryRequest request) {
     return queries.send(request);
@@ -427,12 +436,12 @@ public final class GossipNode implements AutoCloseable {
     return queries.handle(name, handler, executor);
   }
 
-  /** The links to other datacenters. */
+  /** Returns the links to other datacenters. */
   public Wan wan() {
     return wan;
   }
 
-  /** The keys of the whole cluster. */
+  /** Returns the keys of the whole cluster. */
   public ClusterKeyring keyring() {
     return keyring;
   }
@@ -442,8 +451,9 @@ public final class GossipNode implements AutoCloseable {
    * as leaving until it refutes that. The future completes when the new status is shown here; it
    * fails with {@link IllegalArgumentException} if no member has that name.
    *
-   * @param prune whether all members should also remove it immediately instead of after a day; can
-   *     be repeated for a member already removed here, in case peers missed the broadcast
+   * @param prune whether all members should also remove it from their lists immediately, instead of
+   *     after a day. This can be repeated for a member that the local node has already removed, in
+   *     case peers missed the broadcast
    */
   public CompletableFuture<Void> forceLeave(String name, boolean prune) {
     return driver.command(new Command.ForceLeave(requireNonNull(name), prune), () -> null);
@@ -452,19 +462,20 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Declares that the members that this node reaches are the whole cluster. The node stops waiting
    * for seeds, former peers and lost peers that do not respond, so its catalog becomes current and
-   * denies their services. It still dials them, and merges with them if they return.
+   * reports their services as absent. It still dials them, and merges with them if they return.
    *
-   * <p>Call it only if those members are gone. A node cannot tell that from a cut in the network,
-   * unless their hosts refuse connections. It has no effect on a node that waits for none of them.
+   * <p>Call it only if those members are gone. A node cannot distinguish that from a network
+   * partition, unless their hosts refuse connections. The call has no effect if the node is not
+   * waiting for any member.
    */
   public CompletableFuture<Void> bootstrap() {
     return driver.command(new Command.Bootstrap(), () -> null);
   }
 
   /**
-   * The estimated round trip between two members, from their network coordinates (Vivaldi). It is
-   * absent until both have acked a ping from this node; the node's own coordinate is always known.
-   * Members that do not run Serf have no coordinates.
+   * Returns the estimated round trip between two members, from their network coordinates (Vivaldi).
+   * The estimate is absent until both have acked a ping from this node; the node's own coordinate
+   * is always known. Members that do not run Serf have no coordinates.
    */
   public CompletableFuture<Optional<Duration>> rtt(String a, String b) {
     requireNonNull(a, "a");
@@ -472,7 +483,10 @@ public final class GossipNode implements AutoCloseable {
     return driver.read(engine -> engine.rtt(a, b));
   }
 
-  /** The coordinates of this node and of all peers that have acked one of its pings, by name. */
+  /**
+   * Returns the coordinates of this node and of all peers that have acked one of its pings, by
+   * name.
+   */
   public CompletableFuture<Map<String, NetworkCoordinate>> coordinates() {
     return driver.read(GossipEngine::coordinates).thenApply(GossipNode::toPublic);
   }
@@ -488,15 +502,18 @@ public final class GossipNode implements AutoCloseable {
     return Collections.unmodifiableMap(all);
   }
 
-  /** Reports the keys of {@link #coordinates}, now and after they change, one call at a time. */
+  /**
+   * Reports the names of the members that have {@link #coordinates}: once now, and again whenever
+   * they change. The listener gets one call at a time.
+   */
   public Subscription watchCoordinates(Consumer<? super Set<String>> listener, Executor executor) {
     requireNonNull(listener, "listener");
     return events.coordinates().watch(listener, new OffLoopExecutor(driver, executor));
   }
 
   /**
-   * This node's metrics, described in {@code docs/reference/metrics.md}. For Micrometer, use {@link
-   * GossipMeters}.
+   * Returns this node's metrics, described in {@code docs/reference/metrics.md}. For Micrometer,
+   * use {@link GossipMeters}.
    */
   public CompletableFuture<List<Metric>> metrics() {
     return WanMetrics.after(
@@ -504,10 +521,10 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * A member's suspicion events, oldest first: suspicions with their source and incarnation,
-   * missing acks, confirmations and refutations. Up to 32 events are kept for each of the 256 most
-   * recently suspected members, even after they are removed. For the local member, the history
-   * shows what it refuted.
+   * Returns a member's suspicion events, oldest first: suspicions with their source and
+   * incarnation, missing acks, confirmations and refutations. Up to 32 events are kept for each of
+   * the 256 most recently suspected members, even after they are removed. For the local member, the
+   * history shows what it refuted.
    */
   public CompletableFuture<List<SuspicionEvent>> suspicionHistory(String name) {
     requireNonNull(name, "name");
@@ -522,9 +539,9 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Leaves gracefully: it {@linkplain ServiceRegistry#drainAll drains} the local services, and
-   * peers then show this member as left, not failed. The future completes when the leave has been
-   * broadcast (best effort). The node keeps responding and must still be closed.
+   * Leaves the cluster gracefully. The node {@linkplain ServiceRegistry#drainAll drains} the local
+   * services, and peers then show this member as left, not failed. The future completes when the
+   * leave has been broadcast (best effort). The node keeps responding and must still be closed.
    */
   public CompletableFuture<Void> leave() {
     return registry()
@@ -537,14 +554,14 @@ public final class GossipNode implements AutoCloseable {
    * Announces that this member is about to {@link #abort} and to start again under its name. Peers
    * do not probe it until it is back or the grace period has passed, so its services stay in the
    * catalog. Serf and Consul members ignore the announcement. The future completes after three
-   * gossip intervals, in which the node has passed the broadcast on.
+   * gossip intervals, by which time the node has sent the broadcast.
    *
-   * <p>It is for an {@linkplain GossipConfig#agent agent}. The services of any other node end with
-   * its process, so peers take its stop for a crash despite the announcement.
+   * <p>This method is meant for an {@linkplain GossipConfig#agent agent}. The services of any other
+   * node end with its process, so peers treat its stop as a crash despite the announcement.
    *
-   * @param grace from one second to one minute
-   * @throws IllegalArgumentException if it is not, or if the member's tags have no room for 14
-   *     bytes
+   * @param grace the grace period, from one second to one minute
+   * @throws IllegalArgumentException if the grace period is out of range, or if the member's tags
+   *     have no room for 14 more bytes
    */
   public CompletableFuture<Void> announceRestart(Duration grace) {
     Arguments.require(
@@ -560,11 +577,13 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Drains and leaves as {@link #leave} does, then calls {@link #abort}. It blocks for a few
-   * seconds if there are peers: until a new interrupt, and at most {@link
-   * GossipConfig#leaveTimeout} for each of the two steps. After a leave, a restarted node rejoins
-   * only if it has seeds; if they lead to no peer, it tries its stored peers. Idempotent; listeners
+   * Drains and leaves as {@link #leave} does, then calls {@link #abort}. If the node has peers,
+   * this method blocks for a few seconds, and at most for {@link GossipConfig#leaveTimeout} in each
+   * of the two steps. An interrupt during the call ends the wait. It is idempotent, and listeners
    * may call it.
+   *
+   * <p>After a leave, a restarted node rejoins only if it has seeds. If the seeds lead to no peer,
+   * it tries the peers that it has stored.
    */
   @Override
   public void close() {
@@ -578,10 +597,10 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers take it for
-   * a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
-   * threads have ended when it returns, unless a join hook called it: then the node stops in the
-   * background.
+   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers treat this
+   * as a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
+   * threads have ended when this method returns. If a join hook calls it, however, the node stops
+   * in the background.
    */
   public void abort() {
     offLoop(
@@ -629,7 +648,10 @@ public final class GossipNode implements AutoCloseable {
     }
   }
 
-  /** The event loop can wait neither for its own broadcasts nor for its own end. */
+  /**
+   * Runs a task on another thread if the caller is the event loop, which can wait neither for its
+   * own broadcasts nor for its own end.
+   */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {
       OwnedThreads.daemon("paceline-" + config.name() + "-closer", task).start();

@@ -20,7 +20,7 @@ import java.util.Optional;
 @AutoValue
 public abstract class GossipTuning {
 
-  /** The presets, for a choice by name. */
+  /** The presets, for selecting one by name. */
   public enum Profile {
     /** The timing of {@link GossipTuning#lan}. */
     LAN,
@@ -41,24 +41,24 @@ public abstract class GossipTuning {
 
   GossipTuning() {}
 
-  /** A builder with the default timing, that of {@link #lan}. */
+  /** Returns a builder with the default timing, which is that of {@link #lan}. */
   public static Builder builder() {
     return lan();
   }
 
-  /** A builder with the preset for one datacenter. */
+  /** Returns a builder with the preset for a single datacenter. */
   public static Builder lan() {
     return preset(SwimConfig.lan());
   }
 
-  /** A builder with the preset for a cluster across datacenters. */
+  /** Returns a builder with the preset for a cluster that spans datacenters. */
   public static Builder wan() {
     return preset(SwimConfig.wan());
   }
 
   /**
-   * A builder with the preset for a single host. Its stream timeout is 10 s instead of memberlist's
-   * 1 s, which a starting JVM on a busy host exceeds in its first join.
+   * Returns a builder with the preset for a single host. Its stream timeout is 10 s instead of
+   * memberlist's 1 s, which a starting JVM on a busy host exceeds during its first join.
    */
   public static Builder local() {
     return preset(SwimConfig.local()).streamTimeout(Duration.ofSeconds(10));
@@ -82,66 +82,84 @@ public abstract class GossipTuning {
         .membersMax(swim.admission().membersMax());
   }
 
-  /** A builder initialized with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** The protocol period. Failure detection time grows in proportion. */
+  /**
+   * Returns the time between two probes (SWIM: protocol period). The time to detect a failure grows
+   * in proportion to it.
+   */
   public abstract Duration probeInterval();
 
-  /** The wait for a direct ack; best the 99th percentile of the round trip. */
+  /**
+   * Returns how long to wait for a direct ack. Ideally, it is the 99th percentile of the round
+   * trip.
+   */
   public abstract Duration probeTimeout();
 
-  /** How many peers are asked to probe indirectly; 0 disables indirect probes. */
+  /** Returns how many peers are asked to probe indirectly; 0 disables indirect probes. */
   public abstract int indirectChecks();
 
-  /** Whether a ping over TCP is sent along with the indirect probes. */
+  /** Returns whether a ping over TCP is sent along with the indirect probes. */
   public abstract boolean tcpFallback();
 
-  /** The most that poor local health stretches the probe interval (memberlist: awareness). */
+  /**
+   * Returns the largest factor by which poor local health stretches the probe interval (memberlist:
+   * awareness).
+   */
   public abstract int healthMultiplierMax();
 
-  /** The shortest suspicion timeout is this × log10(members) × the probe interval. */
+  /**
+   * Returns the factor of the minimum suspicion timeout, which is this value × log10(members) × the
+   * probe interval.
+   */
   public abstract int suspicionMultiplier();
 
-  /** An unconfirmed suspicion lasts this many times the shortest timeout. */
+  /** Returns how many times longer than the minimum timeout an unconfirmed suspicion lasts. */
   public abstract int suspicionTimeoutMaxMultiplier();
 
-  /** How often queued broadcasts are sent. */
+  /** Returns how often queued broadcasts are sent. */
   public abstract Duration gossipInterval();
 
-  /** How many random members receive broadcasts in each gossip interval. */
+  /** Returns how many random members receive broadcasts in each gossip interval. */
   public abstract int gossipNodes();
 
-  /** How long dead members still receive gossip, so that they can refute. */
+  /** Returns how long dead members still receive gossip, so that they can refute. */
   public abstract Duration gossipToTheDeadTime();
 
-  /** Each broadcast is sent this × ceil(log10(members + 1)) times. */
+  /**
+   * Returns the factor of the retransmit limit. Each broadcast is sent this value ×
+   * ceil(log10(members + 1)) times.
+   */
   public abstract int retransmitMultiplier();
 
-  /** The time between push/pulls; beyond 32 members it grows with log2(members). */
+  /**
+   * Returns the time between push/pulls. Beyond 32 members, the actual time grows with
+   * log2(members).
+   */
   public abstract Duration pushPullInterval();
 
-  /** The time limit of one exchange over TCP (memberlist: TCPTimeout). */
+  /** Returns the timeout of one exchange over TCP (memberlist: TCPTimeout). */
   public abstract Duration streamTimeout();
 
-  /** The limit of alive and suspect members; further ones are rejected. */
+  /** Returns the maximum number of alive and suspect members. Further members are rejected. */
   public abstract int membersMax();
 
   /**
-   * How often the cluster dials a failed member (Serf: ReconnectInterval). The sides of a partition
-   * merge about this long after it has healed. By default 30 s.
+   * Returns how often the cluster dials a failed member (Serf: ReconnectInterval). The sides of a
+   * partition merge about this long after it has healed. Default: 30 s.
    */
   public abstract Optional<Duration> reconnectInterval();
 
   /**
-   * How long a member that has failed or left is remembered; a failed one is dialed for as long
-   * (Serf: ReconnectTimeout, TombstoneTimeout). By default 24 hours, and three days for a failed
-   * member of Consul's LAN pool. A member that is cut off for longer denies its peers' services,
-   * and finds them again only through its seeds.
+   * Returns how long a member that has failed or left is remembered (Serf: ReconnectTimeout,
+   * TombstoneTimeout). A failed member is dialed throughout that time. A member that is cut off for
+   * longer reports its peers' services as absent, and finds the peers again only through its seeds.
+   * Default: 24 hours, or three days for a failed member of Consul's LAN pool.
    */
   public abstract Optional<Duration> reconnectTimeout();
 
-  /** The engine's settings, which hold the defaults and the rules. */
+  /** Returns the engine's settings, which hold the defaults and the rules. */
   final SwimConfig swim() {
     return new SwimConfig(
         new Probe(
@@ -157,7 +175,7 @@ public abstract class GossipTuning {
         EnumSet.allOf(Mechanism.class));
   }
 
-  /** Overrides settings of a preset. Not thread-safe. */
+  /** A builder that overrides the settings of a preset. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
 

@@ -1,8 +1,8 @@
 package io.paceline.gossip.cluster;
 
 /**
- * How far a member that has a key encrypts its gossip. To encrypt a running cluster, restart all
- * members with each value in turn. The values correspond to memberlist's {@code
+ * How strictly a member that has a key encrypts its gossip. To encrypt a running cluster, restart
+ * all members with each value in turn. The values correspond to memberlist's {@code
  * GossipVerifyIncoming} and {@code GossipVerifyOutgoing}.
  */
 public enum Encryption {

@@ -11,7 +11,7 @@ public abstract class KeyringReport {
 
   KeyringReport() {}
 
-  /** A report; the collections are copied. */
+  /** Creates a report. The collections are copied. */
   public static KeyringReport of(
       List<String> responded,
       List<String> unresponsive,
@@ -31,22 +31,32 @@ public abstract class KeyringReport {
     return unresponsive().isEmpty() && errors().isEmpty();
   }
 
-  /** The members that responded, with or without an error, in order of arrival. */
+  /** Returns the members that responded, with or without an error, in order of arrival. */
   public abstract List<String> responded();
 
-  /** The alive or leaving members that did not respond, by name. They may lack the key. */
+  /**
+   * Returns the names of the alive or leaving members that did not respond. They may lack the key.
+   */
   public abstract List<String> unresponsive();
 
-  /** The error message of each member on which the operation failed, in order of arrival. */
+  /**
+   * Returns the error message of each member on which the operation failed, in order of arrival.
+   */
   public abstract Map<String, String> errors();
 
-  /** How many members have each key, by its base64 text; only after a listing. */
+  /**
+   * Returns how many members have each key, by the key's base64 text. Only a listing fills this
+   * map.
+   */
   public abstract Map<String, Integer> keyCounts();
 
-  /** How many members encrypt with each key, by its base64 text; only after a listing. */
+  /**
+   * Returns how many members encrypt with each key, by the key's base64 text. Only a listing fills
+   * this map.
+   */
   public abstract Map<String, Integer> primaryKeyCounts();
 
-  /** Omits the keys, which are secrets. */
+  /** Returns the report as text. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
     return "KeyringReport[responded=%s, errors=%s, unresponsive=%s]"

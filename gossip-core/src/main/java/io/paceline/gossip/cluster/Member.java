@@ -7,7 +7,7 @@ import io.paceline.validation.Arguments;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
-/** A member of the cluster at one moment, as the local node sees it. Immutable. */
+/** An immutable snapshot of a cluster member, as the local node sees it. */
 @AutoValue
 public abstract class Member {
 
@@ -25,38 +25,41 @@ public abstract class Member {
 
   Member() {}
 
-  /** Its name, unique in the cluster. */
+  /** Returns the member's name, which is unique in the cluster. */
   public abstract String name();
 
-  /** Where it listens for gossip; always resolved. */
+  /** Returns the address at which the member listens for gossip. It is always resolved. */
   public abstract InetSocketAddress address();
 
-  /** Its metadata, at most 512 bytes encoded. */
+  /** Returns the member's tags, which take at most 512 bytes when encoded. */
   public abstract Map<String, String> tags();
 
-  /** Its Serf status. */
+  /** Returns the member's Serf status. */
   public abstract MemberStatus status();
 
-  /** Whether it is suspected and has not refuted yet. */
+  /** Returns whether the member is suspected of having failed, and has not refuted that yet. */
   public abstract boolean suspect();
 
   /**
-   * Whether it is suspect with evidence of a crash: its connections were closed, and it does not
-   * ack. Its instances are hidden until it refutes that.
+   * Returns whether the member is suspect with evidence of a crash: its connections were closed,
+   * and it does not ack. Its instances are hidden until it refutes the suspicion.
    */
   public abstract boolean crashed();
 
-  /** Its versions of memberlist's protocol. */
+  /** Returns the versions of memberlist's protocol that the member supports. */
   public abstract VersionRange protocolVersions();
 
-  /** Its versions of Serf's protocol (memberlist: delegate). */
+  /** Returns the versions of Serf's protocol that the member supports (memberlist: delegate). */
   public abstract VersionRange delegateVersions();
 
-  /** Its incarnation number; a higher one overrides older broadcasts about it. */
+  /**
+   * Returns the member's incarnation number. A broadcast with a higher incarnation overrides older
+   * broadcasts about the member.
+   */
   public abstract long incarnation();
 
   /**
-   * A builder, for instance to test a listener or a join hook.
+   * Returns a builder, for example to test a listener or a join hook.
    *
    * @throws IllegalArgumentException if the address is not resolved
    */
@@ -73,10 +76,10 @@ public abstract class Member {
         .incarnation(1);
   }
 
-  /** A builder initialized with these values. */
+  /** Returns a builder that is initialized with these values. */
   public abstract Builder toBuilder();
 
-  /** Builds a member. Not thread-safe. */
+  /** A builder for {@link Member}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
 
@@ -123,18 +126,18 @@ public abstract class Member {
 
     VersionRange() {}
 
-    /** A range. It is not validated, because peers can announce any numbers. */
+    /** Creates a range. It is not validated, because peers can announce any numbers. */
     public static VersionRange of(int min, int max, int current) {
       return new AutoValue_Member_VersionRange(min, max, current);
     }
 
-    /** The lowest version that the member understands. */
+    /** Returns the lowest version that the member understands. */
     public abstract int min();
 
-    /** The highest version that the member understands. */
+    /** Returns the highest version that the member understands. */
     public abstract int max();
 
-    /** The version that the member speaks. */
+    /** Returns the version that the member speaks. */
     public abstract int current();
   }
 }

@@ -4,21 +4,21 @@ import java.util.Locale;
 
 /** The status of a member, as in Serf. */
 public enum MemberStatus {
-  /** An active member. It may be suspect, see {@link Member#suspect}. */
+  /** The member is active. It may be suspect; see {@link Member#suspect}. */
   ALIVE,
-  /** Announced that it is about to leave. */
+  /** The member has announced that it is about to leave. */
   LEAVING,
-  /** Left gracefully. */
+  /** The member has left gracefully. */
   LEFT,
-  /** Declared dead by failure detection. */
+  /** The failure detector has declared the member dead. */
   FAILED;
 
-  /** Whether its services are shown. */
+  /** Returns whether the member is alive or leaving, so that its services are shown. */
   public boolean isUp() {
     return this == ALIVE || this == LEAVING;
   }
 
-  /** Serf's spelling, for instance {@code alive}. */
+  /** Returns the status as Serf spells it, for example {@code alive}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -12,7 +12,7 @@ public abstract sealed class MembershipEvent {
     this.member = requireNonNull(member, "member");
   }
 
-  /** The member as it is after the event. */
+  /** Returns the member as it is after the event. */
   public final Member member() {
     return member;
   }
@@ -34,76 +34,76 @@ public abstract sealed class MembershipEvent {
     return getClass().getSimpleName() + "[member=" + member + "]";
   }
 
-  /** New, or back after it failed or left (Serf's member-join). */
+  /** A member is new, or is back after it failed or left (Serf: member-join). */
   public static final class Joined extends MembershipEvent {
     private Joined(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Joined of(Member member) {
       return new Joined(member);
     }
   }
 
-  /** Its tags or its address changed (member-update). */
+  /** A member's tags or address have changed (Serf: member-update). */
   public static final class Updated extends MembershipEvent {
     private Updated(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Updated of(Member member) {
       return new Updated(member);
     }
   }
 
   /**
-   * Became suspect, was suspected again at a later incarnation, has {@linkplain Member#crashed
-   * crashed}, or is no longer suspect. Serf has no such event.
+   * A member has become suspect, was suspected again at a later incarnation, has {@linkplain
+   * Member#crashed crashed}, or is no longer suspect. Serf has no such event.
    */
   public static final class SuspicionChanged extends MembershipEvent {
     private SuspicionChanged(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static SuspicionChanged of(Member member) {
       return new SuspicionChanged(member);
     }
   }
 
-  /** Declared dead (member-failed). */
+  /** A member was declared dead (Serf: member-failed). */
   public static final class Failed extends MembershipEvent {
     private Failed(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Failed of(Member member) {
       return new Failed(member);
     }
   }
 
-  /** Left gracefully or by force-leave (member-leave). */
+  /** A member has left gracefully, or was forced to leave (Serf: member-leave). */
   public static final class Left extends MembershipEvent {
     private Left(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Left of(Member member) {
       return new Left(member);
     }
   }
 
-  /** Removed from the member list some time after it failed or left (member-reap). */
+  /** A member was removed from the list, some time after it failed or left (Serf: member-reap). */
   public static final class Reaped extends MembershipEvent {
     private Reaped(Member member) {
       super(member);
     }
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Reaped of(Member member) {
       return new Reaped(member);
     }

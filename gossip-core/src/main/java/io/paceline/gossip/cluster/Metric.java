@@ -23,33 +23,36 @@ public final class Metric {
     this.value = value;
   }
 
-  /** A metric; the tags are copied. */
+  /** Creates a metric. The tags are copied. */
   public static Metric of(
       String name, String description, Map<String, String> tags, Kind kind, long value) {
     return new Metric(name, description, tags, kind, value);
   }
 
-  /** The name in Micrometer's dotted form, such as {@code paceline.gossip.members}. */
+  /** Returns the name in Micrometer's dotted form, such as {@code paceline.gossip.members}. */
   public String name() {
     return name;
   }
 
-  /** What the metric means, as plain text; the same for all metrics with this name. */
+  /**
+   * Returns what the metric means, as plain text. All metrics with one name have the same
+   * description.
+   */
   public String description() {
     return description;
   }
 
-  /** The tags, which distinguish metrics with the same name. */
+  /** Returns the tags, which distinguish metrics with the same name. */
   public Map<String, String> tags() {
     return tags;
   }
 
-  /** How to interpret the value. */
+  /** Returns the kind of the metric, which says how to interpret its value. */
   public Kind kind() {
     return kind;
   }
 
-  /** The current value. */
+  /** Returns the current value. */
   public long value() {
     return value;
   }
@@ -76,7 +79,7 @@ public final class Metric {
 
   /** How a metric behaves. */
   public enum Kind {
-    /** Counts since the start of the node, and only grows. */
+    /** A count since the start of the node, which never decreases. */
     COUNTER,
     /** A current value that can rise and fall. */
     GAUGE,

@@ -12,7 +12,7 @@ public abstract class NetworkCoordinate {
 
   NetworkCoordinate() {}
 
-  /** A coordinate; the vector is copied. */
+  /** Creates a coordinate. The vector is copied. */
   public static NetworkCoordinate of(
       double[] vector, double error, double adjustment, double height) {
     return new AutoValue_NetworkCoordinate(Vector.of(vector), error, adjustment, height);
@@ -20,17 +20,17 @@ public abstract class NetworkCoordinate {
 
   abstract Vector euclidean();
 
-  /** A copy of the Euclidean part, in seconds. */
+  /** Returns a copy of the Euclidean part, in seconds. */
   public final double[] vector() {
     return euclidean().toArray();
   }
 
-  /** The member's error estimate, without unit. */
+  /** Returns the member's estimate of its error, which has no unit. */
   public abstract double error();
 
-  /** The correction for what the model cannot express, in seconds; may be negative. */
+  /** Returns the correction for what the model cannot express, in seconds. It may be negative. */
   public abstract double adjustment();
 
-  /** The part of each round trip that is spent on the member's access link, in seconds. */
+  /** Returns the part of each round trip that is spent on the member's access link, in seconds. */
   public abstract double height();
 }

@@ -6,20 +6,20 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A query received from a member, possibly the local one. It accepts one response before its
- * deadline. Safe for use by many threads.
+ * deadline. Thread-safe.
  */
 public interface Query {
 
-  /** The query's name. */
+  /** Returns the query's name. */
   String name();
 
-  /** The query's payload; may be empty. */
+  /** Returns the query's payload, which may be empty. */
   Bytes payload();
 
-  /** The name of the member that sent the query. */
+  /** Returns the name of the member that sent the query. */
   String source();
 
-  /** The time until the deadline; zero once it has passed. */
+  /** Returns the time until the deadline, or zero once it has passed. */
   Duration timeLeft();
 
   /**
@@ -28,8 +28,9 @@ public interface Query {
    * IllegalStateException} if the query already has a response, its deadline has passed, or the
    * node is closed.
    *
-   * @throws IllegalArgumentException if the response exceeds 1,024 bytes with its envelope of about
-   *     50 bytes and this node's name; a shorter one may still be sent
+   * @throws IllegalArgumentException if the response exceeds 1,024 bytes including its envelope,
+   *     which takes about 50 bytes plus this node's name. The caller may then send a shorter
+   *     response
    */
   CompletableFuture<Void> respond(byte[] payload);
 }

@@ -15,12 +15,12 @@ public sealed interface QueryProgress {
   abstract non-sealed class Acknowledged implements QueryProgress {
     Acknowledged() {}
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Acknowledged of(String from) {
       return new AutoValue_QueryProgress_Acknowledged(from);
     }
 
-    /** The member's name. */
+    /** Returns the member's name. */
     public abstract String from();
   }
 
@@ -29,15 +29,15 @@ public sealed interface QueryProgress {
   abstract non-sealed class Responded implements QueryProgress {
     Responded() {}
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Responded of(String from, Bytes payload) {
       return new AutoValue_QueryProgress_Responded(from, payload);
     }
 
-    /** The member's name. */
+    /** Returns the member's name. */
     public abstract String from();
 
-    /** The response; may be empty. */
+    /** Returns the response, which may be empty. */
     public abstract Bytes payload();
   }
 
@@ -46,17 +46,17 @@ public sealed interface QueryProgress {
   abstract non-sealed class Finished implements QueryProgress {
     Finished() {}
 
-    /** An event, for instance to test a listener. */
+    /** Creates an event, for example to test a listener. */
     public static Finished of(Set<String> acknowledged, Map<String, Bytes> responses) {
       return new AutoValue_QueryProgress_Finished(
           Collections.unmodifiableSet(new LinkedHashSet<>(acknowledged)),
           OrderedMap.copyOf(responses));
     }
 
-    /** The members that acknowledged the query, in order of arrival. */
+    /** Returns the members that acknowledged the query, in order of arrival. */
     public abstract Set<String> acknowledged();
 
-    /** The response of each member, in order of arrival. */
+    /** Returns the response of each member, in order of arrival. */
     public abstract Map<String, Bytes> responses();
   }
 }

@@ -16,31 +16,37 @@ public abstract class QueryRequest {
 
   QueryRequest() {}
 
-  /** The query's name; the prefix {@code _serf_} is reserved for Serf. */
+  /** Returns the query's name; the prefix {@code _serf_} is reserved for Serf. */
   public abstract String name();
 
-  /** Application data. */
+  /** Returns the application's payload. */
   public abstract Bytes payload();
 
-  /** The names of the targeted members; empty if names do not matter. */
+  /** Returns the names of the targeted members. If the list is empty, names are not filtered. */
   public abstract List<String> nodeFilter();
 
-  /** Tags and their expressions. A targeted member matches all of them. */
+  /**
+   * Returns the tag filters, each a tag with a regular expression. A targeted member matches all of
+   * them.
+   */
   public abstract List<Map.Entry<String, String>> tagFilters();
 
   /** Whether members should acknowledge receipt, even if they do not respond. */
   public abstract boolean ack();
 
   /**
-   * How many copies of each response are relayed through other members, for lossy networks; at most
-   * 5.
+   * Returns how many copies of each response are relayed through other members, from 0 to 5.
+   * Relaying helps on lossy networks.
    */
   public abstract int relayFactor();
 
-  /** How long to wait for responses; if absent, derived from the cluster size. */
+  /**
+   * Returns how long to wait for responses. If it is absent, the timeout follows from the cluster's
+   * size.
+   */
   public abstract Optional<Duration> timeout();
 
-  /** A builder for a query to all members, with acknowledgements and an empty payload. */
+  /** Returns a builder for a query to all members, with acknowledgements and an empty payload. */
   public static Builder builder(String name) {
     return new AutoValue_QueryRequest.Builder()
         .name(name)
@@ -51,10 +57,10 @@ public abstract class QueryRequest {
         .relayFactor(0);
   }
 
-  /** A builder initialized with these values. */
+  /** Returns a builder that is initialized with these values. */
   public abstract Builder toBuilder();
 
-  /** Builds a request (Serf: {@code QueryParam}). Not thread-safe. */
+  /** A builder for {@link QueryRequest} (Serf: {@code QueryParam}). Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     private static final int RELAY_FACTOR_MAX = 5;
@@ -62,13 +68,13 @@ public abstract class QueryRequest {
 
     Builder() {}
 
-    /** Application data. Default: empty. */
+    /** Sets the application's payload. Default: empty. */
     public abstract Builder payload(Bytes value);
 
     /**
-     * Targets only the members with these names, at least one. Further calls add names.
+     * Targets only the members with the given names. Further calls add names.
      *
-     * @throws IllegalArgumentException if there is no name
+     * @throws IllegalArgumentException if no name is given
      */
     public Builder filterNodes(String... names) {
       if (names.length == 0) {
@@ -80,8 +86,8 @@ public abstract class QueryRequest {
     /**
      * Targets only the members whose tag matches. Further calls add conditions.
      *
-     * @param expression in RE2's syntax, searched for anywhere in the value; a member without the
-     *     tag has an empty value
+     * @param expression a regular expression in RE2's syntax, which may match anywhere in the
+     *     value. A member without the tag counts as having an empty value
      * @throws IllegalArgumentException if the expression is malformed or too costly
      */
     public Builder filterTag(String tag, String expression) {
@@ -93,13 +99,15 @@ public abstract class QueryRequest {
           Stream.concat(tagFilters().stream(), Stream.of(Map.entry(tag, expression))).toList());
     }
 
-    /** Whether members acknowledge receipt, with one packet each. Default: true. */
+    /** Sets whether members acknowledge receipt, which costs one packet each. Default: true. */
     public abstract Builder ack(boolean value);
 
-    /** The number of relayed copies of each response, 0 to 5. Default: 0. */
+    /** Sets the number of relayed copies of each response, 0 to 5. Default: 0. */
     public abstract Builder relayFactor(int value);
 
-    /** How long to wait for responses, at most an hour. Default: derived from the cluster size. */
+    /**
+     * Sets how long to wait for responses, at most an hour. Default: derived from the cluster size.
+     */
     public abstract Builder timeout(Duration value);
 
     /**

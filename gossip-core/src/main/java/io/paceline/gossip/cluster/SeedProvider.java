@@ -4,50 +4,55 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * Lists the addresses at which a node may find members of its cluster (Hashicorp: go-discover).
+ * Lists the addresses at which a node may find members of its cluster (HashiCorp: go-discover).
  *
- * <p>A node asks for as long as it runs: at its start, every few seconds while it reaches no seed,
- * and otherwise every 15 seconds, less often in a large cluster. It joins each listed address that
- * belongs to no member. So a list may be incomplete or outdated, and parts of a cluster that
- * started apart merge later.
+ * <p>A node calls the provider for as long as it runs: at its start, every few seconds while it
+ * reaches no seed, and otherwise every 15 seconds, less often in a large cluster. It joins each
+ * listed address that belongs to no member. So a list may be incomplete or outdated, and parts of a
+ * cluster that started separately merge later.
  *
  * <p>Include the node's own address. A node that finds only that address is the first of its
  * cluster, and is ready. After an empty list or an exception, it waits for a later call.
  *
  * <p>Each node makes one call at a time, on a thread that may block. After 30 seconds the call
- * counts as failed and the thread is interrupted; the next call waits until it has returned.
+ * counts as failed, and the thread is interrupted. The next call starts only when the previous one
+ * has returned.
  */
 @FunctionalInterface
 public interface SeedProvider {
   /**
-   * The current seeds, {@code HOST} or {@code HOST:PORT} each. Malformed entries are skipped. Of a
-   * longer list, 1,024 entries are chosen at random.
+   * Returns the current seeds, each as {@code HOST} or {@code HOST:PORT}. Malformed entries are
+   * skipped. If the list has more than 1,024 entries, that many are chosen at random.
    *
    * @param self the address that the node advertises, for a provider that publishes it
-   * @throws Exception if the seeds are unknown at the moment. It is logged once a minute, so its
-   *     message must contain no secret
+   * @throws Exception if the seeds are unknown at the moment. The exception is logged once a
+   *     minute, so its message must contain no secret
    */
   List<String> seeds(InetSocketAddress self) throws Exception;
 
-  /** The name in log lines, without secrets. Default: the name of the class. */
+  /**
+   * Returns the name to use in log lines. It must contain no secret. Default: the name of the
+   * class.
+   */
   default String name() {
     return getClass().getName();
   }
 
   /**
-   * Whether the list also has members of other clusters, as that of a whole network does. An
-   * address that cannot be joined is then no error, and a node that can join none is the first of
-   * its cluster. Beyond loopback, such a node needs a key or a label. Default: false.
+   * Returns whether the list may also contain members of other clusters, as a list of a whole
+   * network does. If so, an address that cannot be joined is not an error, and a node that can join
+   * no address is the first of its cluster. Unless it is bound to loopback, such a node needs a key
+   * or a label. Default: false.
    */
   default boolean listsOtherClusters() {
     return false;
   }
 
   /**
-   * Called when the node stops, for instance to withdraw its address. The node waits for a second
-   * at most, and logs an exception. Default: nothing.
+   * Called when the node stops, for example to withdraw its address. The node waits for at most a
+   * second, and logs any exception. The default implementation does nothing.
    *
-   * @throws Exception if that failed
+   * @throws Exception if the cleanup fails
    */
   default void onStop() throws Exception {}
 }

@@ -14,7 +14,7 @@ public abstract class SuspicionEvent {
 
   SuspicionEvent() {}
 
-  /** An event; {@code by} and {@code detail} are empty if absent. */
+  /** Creates an event. Pass an empty string for an absent {@code by} or {@code detail}. */
   public static SuspicionEvent of(
       Instant at, Kind kind, long incarnation, String by, String detail) {
     return new AutoValue_SuspicionEvent(
@@ -25,38 +25,43 @@ public abstract class SuspicionEvent {
         Arguments.unlessEmpty("detail", detail));
   }
 
-  /** When this node recorded it, by this host's clock. */
+  /** Returns when the local node recorded the event, by this host's clock. */
   public abstract Instant at();
 
-  /** What happened. */
+  /** Returns what happened. */
   public abstract Kind kind();
 
-  /** The member's incarnation that the event refers to. */
+  /** Returns the member's incarnation that the event refers to. */
   public abstract long incarnation();
 
-  /** The reporting member; absent for a local observation. */
+  /** Returns the member that reported the event, or empty for a local observation. */
   public abstract Optional<String> by();
 
-  /** Human-readable text, such as the missing acks or the number of confirmations. */
+  /**
+   * Returns details for people to read, such as the missing acks or the number of confirmations.
+   */
   public abstract Optional<String> detail();
 
   /** What happened to the member. */
   public enum Kind {
     /** A local probe received no ack. */
     PROBE_FAILED,
-    /** It became suspect. */
+    /** The member became suspect. */
     SUSPECTED,
     /** Another member confirmed the suspicion, which shortens its timeout. */
     CONFIRMED,
-    /** Its watchers reported a crash, and it did not ack local pings: its instances are hidden. */
+    /**
+     * The member's watchers reported a crash, and it did not ack local pings, so its instances are
+     * hidden.
+     */
     CRASHED,
-    /** It refuted the suspicion with a higher incarnation. */
+    /** The member refuted the suspicion with a higher incarnation. */
     REFUTED,
-    /** It was declared dead. */
+    /** The member was declared dead. */
     DECLARED_DEAD,
-    /** It left gracefully. */
+    /** The member left gracefully. */
     LEFT,
-    /** It is back after it was dead or had left. */
+    /** The member came back after it was declared dead or had left. */
     BACK
   }
 }

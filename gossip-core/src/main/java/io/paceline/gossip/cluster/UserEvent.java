@@ -9,18 +9,18 @@ public abstract class UserEvent {
 
   UserEvent() {}
 
-  /** An event, for instance to test a listener. */
+  /** Creates an event, for example to test a listener. */
   public static UserEvent of(long lTime, String name, Bytes payload, boolean coalesce) {
     return new AutoValue_UserEvent(lTime, name, payload, coalesce);
   }
 
-  /** Its Lamport time: a later event of the same sender has a higher one. */
+  /** Returns the event's Lamport time. A later event from the same sender has a higher one. */
   public abstract long lTime();
 
-  /** The event's name. */
+  /** Returns the event's name. */
   public abstract String name();
 
-  /** Application data. */
+  /** Returns the application's payload. */
   public abstract Bytes payload();
 
   /** Whether only the latest event with this name matters. */

@@ -1,6 +1,5 @@
 /**
- * What a node shows of its cluster and exchanges with it: members, events, queries, keys and the
- * shared catalog.
+ * The types through which a node presents its cluster: members, events, queries, keys and metrics.
  */
 @NullMarked
 package io.paceline.gossip.cluster;

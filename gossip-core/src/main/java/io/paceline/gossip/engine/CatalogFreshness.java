@@ -9,13 +9,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States the freshness of a member's catalog (rules F2 and F4). It is derived after every input
+ * Determines the freshness of a member's catalog (rules F2 and F4). It is derived after every input
  * from three questions: has the node found its cluster ({@link ClusterSearch}), is it cut off from
- * it ({@link IsolationDetector}), and has it caught up with its peers' logs? Until the first
- * complete catalog a negative answer means unknown; afterwards it means stale.
+ * it ({@link IsolationDetector}), and has it caught up with its peers' logs? If any of these shows
+ * a problem, the catalog is unknown until it has been complete once, and stale from then on.
  */
 public final class CatalogFreshness {
-  /** An idle engine has an input every few seconds. After this gap, peers have declared it dead. */
+  /**
+   * A gap between two inputs that shows that the process was paused. Even an idle engine has an
+   * input every few seconds, and after this long, peers have declared the member dead.
+   */
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   /** Why the catalog is not current. */
@@ -78,7 +81,7 @@ public final class CatalogFreshness {
     catalog.catchUp(nowNanos);
   }
 
-  /** A cluster of one that is told to join another starts again without a complete catalog. */
+  /** Makes the catalog unknown again if a one-member cluster is told to join another cluster. */
   void onJoin(long nowNanos) {
     if (wasComplete && staleSinceNanos == null && !catalog.hasCapablePeer()) {
       expectCluster(nowNanos, false, PreviousRun.UNKNOWN);
@@ -91,7 +94,7 @@ public final class CatalogFreshness {
     isolation.lostPeers().forEach(isolation::onGone);
   }
 
-  /** Changes no longer arrive. */
+  /** Records that the engine has stopped, so the catalog no longer receives changes. */
   void onStopped() {
     stopped = true;
   }

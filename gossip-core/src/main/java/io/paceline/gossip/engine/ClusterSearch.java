@@ -6,14 +6,15 @@ import java.time.Duration;
  * Decides whether a node that starts is still looking for its cluster (rule F3).
  *
  * <p>The search ends at once when a seed leads to a peer, or half of the former peers are back.
- * Having some peer is not enough: it may have joined through this node, and be just as cut off. So
- * in any other case the node waits for {@link #PATIENCE}, in which members that start together find
- * each other. While a node is alone although its seeds name other hosts, that time runs only if it
- * has evidence that its cluster has no other member. Silence is no evidence, because a cut looks
- * the same. An operator ends that wait with {@link Command.Bootstrap}.
+ * Having just any peer is not enough: that peer may have joined through this node, and be just as
+ * cut off. So in any other case the node waits for {@link #PATIENCE}, during which members that
+ * start together find each other. While a node is alone although its seeds name other hosts, that
+ * time runs only if it has evidence that its cluster has no other member. Silence is not evidence,
+ * because a network partition looks the same. An operator ends that wait with {@link
+ * Command.Bootstrap}.
  */
 final class ClusterSearch {
-  /** Covers four attempts of a peer that dials this node as its seed. */
+  /** The search timeout. It covers four attempts by a peer that has this node as its seed. */
   static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration LONG = Duration.ofSeconds(2);
@@ -33,7 +34,7 @@ final class ClusterSearch {
   }
 
   /**
-   * Starts a search. If there is neither a seed that it needs nor a former peer, it ends when the
+   * Starts a search. If the node needs no seed and has no former peer, the search ends when the
    * seeds have been tried once.
    */
   void begin(long nowNanos, boolean needsSeed, PreviousRun previous) {
@@ -63,11 +64,11 @@ final class ClusterSearch {
   }
 
   /**
-   * Renews the verdict at the end of an input.
+   * Updates the verdict at the end of an input.
    *
    * @param peersUp how many peers are alive or suspect
-   * @param verifying whether names wait for their first ack. The first peers to respond may be Serf
-   *     agents, which would make an empty catalog look complete
+   * @param verifying whether new members are waiting for their first ack. The first peers to
+   *     respond may be Serf agents, which would make an empty catalog look complete
    */
   void judge(long nowNanos, int peersUp, boolean verifying) {
     if (!searching) {
@@ -85,8 +86,9 @@ final class ClusterSearch {
   }
 
   /**
-   * A node that remembers its cluster knows where its members would be. Any other node knows that
-   * members would dial it, but only if it is a seed itself.
+   * Returns whether there is evidence that the cluster has no other member. A node that remembers
+   * its cluster can check the former members' addresses. Any other node can rely on members dialing
+   * it, but only if it is a seed itself.
    */
   private boolean isRightlyAlone() {
     if (!seeds.hasSeeds() || seeds.isAnyRejecting()) {

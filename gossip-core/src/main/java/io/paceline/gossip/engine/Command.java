@@ -16,8 +16,8 @@ import java.util.Map;
  */
 public sealed interface Command {
   /**
-   * Directly after the start: the node is not a cluster of one, so its catalog is unknown until
-   * that of its cluster has arrived. {@link Join} and {@link Rejoin} follow.
+   * Sent directly after the start if the node expects to have peers. Its catalog is then unknown
+   * until the cluster's catalog has arrived. {@link Join} and {@link Rejoin} follow.
    */
   record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
 
@@ -27,18 +27,20 @@ public sealed interface Command {
   /** The engine is about to be stopped, so its last catalog must not claim to be current. */
   record Stop() implements Command {}
 
-  /** Join through these seeds, by their names for {@link Outbox#resolve}, and keep trying. */
+  /**
+   * Join through these seeds, and keep trying. The keys are the names for {@link Outbox#resolve}.
+   */
   record Join(Map<String, SeedKind> seeds) implements Command {
     public Join {
       seeds = OrderedMap.copyOf(seeds);
     }
 
-    /** Seeds that are written {@code HOST} or {@code HOST:PORT}. */
+    /** Joins through seeds that are written as {@code HOST} or {@code HOST:PORT}. */
     public Join(List<String> hosts) {
       this(hosts, Map.of());
     }
 
-    /** Hosts, followed by providers. */
+    /** Joins through the given hosts first, and then through the providers. */
     public Join(List<String> hosts, Map<String, SeedKind> providers) {
       this(all(hosts, providers));
     }
@@ -61,7 +63,7 @@ public sealed interface Command {
   /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}
 
-  /** Probe a peer out of turn; nothing happens beyond a rate limit, or if it is dead. */
+  /** Probe a peer out of turn, unless it is dead or the rate limit is reached. */
   record Probe(String name) implements Command {}
 
   /** Advertise another address. */
@@ -80,10 +82,15 @@ public sealed interface Command {
   /** Deregister a service of the local node by its id; nothing happens if there is none. */
   record Deregister(String id) implements Command {}
 
-  /** Set room aside for changes of the local node's services, all or none; one set at a time. */
+  /**
+   * Reserve room for changes of the local node's services, either for all of them or for none. Only
+   * one reservation exists at a time.
+   */
   record Reserve(List<ServiceInstance> registered, List<String> deregistered) implements Command {}
 
-  /** Make the reserved changes; the services are given again, with their latest results. */
+  /**
+   * Publish the reserved changes. The services are passed again, with their latest check results.
+   */
   record PublishReserved(List<ServiceInstance> latest) implements Command {}
 
   /** Drop the reserved changes. */
@@ -110,8 +117,9 @@ public sealed interface Command {
   record Ask(long token, QueryRequest request) implements Command {}
 
   /**
-   * Answer the query with this {@link io.paceline.gossip.serf.ReceivedQuery#number}; it is rejected
-   * with an {@link IllegalStateException} if the query has timed out or was already answered.
+   * Respond to the query with this {@link io.paceline.gossip.serf.ReceivedQuery#number}. The
+   * command is rejected with an {@link IllegalStateException} if the query has timed out or already
+   * has a response.
    */
   record Respond(long query, Bytes payload) implements Command {}
 

@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds steps back until the node's listeners have the catalog. One delivery is awaited at a time;
- * steps that arrive meanwhile may concern a later catalog, and wait for the next one.
+ * Holds steps back until the node's listeners have received the catalog. Only one delivery is
+ * awaited at a time. Steps that arrive meanwhile may concern a later catalog, so they wait for the
+ * next delivery.
  */
 final class DeliveryGate {
-  /** The steps send acks, and a peer repeats a request that gets none. */
+  /**
+   * Limits the waiting steps. Dropping one is safe: it sends an ack, which the peer requests again.
+   */
   private static final int STEPS_MAX = 16_384;
 
   private final Outbox out;

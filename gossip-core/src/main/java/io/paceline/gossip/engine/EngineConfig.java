@@ -14,7 +14,7 @@ import java.util.Map;
 public abstract class EngineConfig {
   EngineConfig() {}
 
-  /** A builder with the defaults for the given timing, for a node without stored state. */
+  /** Returns a builder with the defaults for the given timing, for a node without stored state. */
   public static Builder builder(
       String name, PeerAddress address, Map<String, String> tags, SwimConfig swim) {
     return new AutoValue_EngineConfig.Builder()
@@ -30,37 +30,37 @@ public abstract class EngineConfig {
         .startTime(Instant.EPOCH);
   }
 
-  /** The local member's name. */
+  /** Returns the local member's name. */
   public abstract String name();
 
-  /** The advertised address. */
+  /** Returns the advertised address. */
   public abstract PeerAddress address();
 
-  /** The local member's tags; the catalog's own tag is added. */
+  /** Returns the local member's tags; the catalog's own tag is added. */
   public abstract Map<String, String> tags();
 
-  /** The timing of failure detection and gossip. */
+  /** Returns the timing of failure detection and gossip. */
   public abstract SwimConfig swim();
 
-  /** How the Serf layer behaves. */
+  /** Returns how the Serf layer behaves. */
   public abstract SerfConfig serf();
 
-  /** How the service catalog behaves. */
+  /** Returns how the service catalog behaves. */
   public abstract ReplicationConfig catalog();
 
-  /** Decides which processes may join. */
+  /** Returns the policy that decides which processes may join. */
   public abstract JoinPolicy joinPolicy();
 
   /** Whether the driver delivers only messages encrypted with a key of the cluster. */
   public abstract boolean authenticated();
 
-  /** The catalog epoch of this node's previous run, 0 if unknown. */
+  /** Returns the catalog epoch of this node's previous run, 0 if unknown. */
   public abstract long lastEpoch();
 
-  /** The wall clock at the start; it only limits forged Lamport times. */
+  /** Returns the wall-clock time of the start. It is used only to limit forged Lamport times. */
   public abstract Instant startTime();
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@link EngineConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}

@@ -64,8 +64,9 @@ public sealed interface EngineEvent {
   record Acknowledged(long token, Acknowledgements outcome) implements EngineEvent {}
 
   /**
-   * Acks for peers are held back until the owner sends {@link Command.Delivered}, which says that
-   * its listeners have the catalog as published with this event. Not repeated before that.
+   * Acks to peers are being held back. The owner releases them with {@link Command.Delivered}, once
+   * its listeners have the catalog that was published with this event. The event is not repeated
+   * until then.
    */
   record DeliveryAwaited() implements EngineEvent {}
 

@@ -51,12 +51,12 @@ public record EngineMetrics(
   /**
    * Counts of events, queries, push/pulls and round trips.
    *
-   * @param userEvents delivered to listeners
-   * @param queriesReceived handed to the application
-   * @param queriesAsked by the application
-   * @param pushPullsMerged that we opened
-   * @param pushPullsFailed that we opened
-   * @param roundTrips of the direct pings that were acked
+   * @param userEvents the user events delivered to listeners
+   * @param queriesReceived the queries passed to the application
+   * @param queriesAsked the queries that the application sent
+   * @param pushPullsMerged the push/pulls that this node started and merged
+   * @param pushPullsFailed the push/pulls that this node started and that failed
+   * @param roundTrips the round trips of the direct pings that were acked
    */
   public record Tally(
       long userEvents,
@@ -74,7 +74,7 @@ public record EngineMetrics(
    * @param sumNanos their total time
    */
   public record RoundTrips(List<Long> atMost, long count, long sumNanos) {
-    /** From a quarter of a millisecond, within a rack, to the WAN profile's probe timeout. */
+    /** The bucket bounds: from 0.25 ms, as within a rack, to the WAN profile's probe timeout. */
     public static final List<Long> BOUNDS_NANOS =
         List.of(
             250_000L,

@@ -25,16 +25,16 @@ public interface GossipEngine {
   /** Starts the engine; must be the first input. */
   void start(long nowNanos);
 
-  /** The messages of one packet; {@code from} is the datagram's source. */
+  /** Handles the messages of one packet; {@code from} is the datagram's source. */
   void onPacket(long nowNanos, PeerAddress from, List<Message> parts);
 
-  /** One message of a stream, ours or a peer's. */
+  /** Handles one message of a stream, which either side may have opened. */
   void onStream(long nowNanos, StreamId stream, Message message);
 
-  /** A stream ended that the engine did not close. */
+  /** Handles the end of a stream that the engine did not close itself. */
   void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason);
 
-  /** A datagram could not be sent: the operating system reports the destination as unreachable. */
+  /** Handles a datagram that could not be sent, because the destination is reported unreachable. */
   void onSendFailed(long nowNanos, PeerAddress to);
 
   /**
@@ -45,36 +45,40 @@ public interface GossipEngine {
    */
   void onCommand(long nowNanos, Command command);
 
-  /** The addresses of a seed, none if it could not be resolved. */
+  /** Handles the addresses of a seed. The list is empty if the seed could not be resolved. */
   void onResolved(long nowNanos, String seed, List<PeerAddress> addresses);
 
   /** Runs the timers that are due. A late call is safe; an early call does nothing. */
   void onDeadline(long nowNanos);
 
-  /** When {@link #onDeadline} is next due, {@link Long#MAX_VALUE} if never. */
+  /** Returns when {@link #onDeadline} is next due, {@link Long#MAX_VALUE} if never. */
   long nextDeadline();
 
-  /** All members in any status, ordered by name: the same object as long as nothing changed. */
+  /**
+   * Returns all members in any status, ordered by name: the same object as long as nothing changed.
+   */
   List<Member> members();
 
-  /** The local member. */
+  /** Returns the local member. */
   Member localMember();
 
-  /** The visible catalog: the same object as long as nothing changed. */
+  /** Returns the visible catalog: the same object as long as nothing changed. */
   CatalogSnapshot catalog();
 
-  /** The suspicion history of a member, oldest first. */
+  /** Returns the suspicion history of a member, oldest first. */
   List<SuspicionRecord> suspicionHistory(String member);
 
-  /** The current counters and queue lengths. */
+  /** Returns the current counters and queue lengths. */
   EngineMetrics metrics();
 
-  /** The coordinates of this member and of all peers that acked its pings, by name. */
+  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> coordinates();
 
-  /** The keys of {@link #coordinates}; the same object while they do not change. */
+  /** Returns the keys of {@link #coordinates}; the same object while they do not change. */
   Set<String> membersWithCoordinate();
 
-  /** The estimated round trip between two members; empty if one never answered a ping. */
+  /**
+   * Returns the estimated round trip between two members, or empty if one has never acked a ping.
+   */
   Optional<Duration> rtt(String a, String b);
 }

@@ -12,33 +12,41 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the local member is cut off from its cluster, rather than its peers dead (rule
- * F4). It sends nothing.
+ * Decides whether the local member is cut off from its cluster, or its peers are really dead (rule
+ * F4). Both look like a series of failures, but a member that is cut off must keep its peers'
+ * instances instead of dropping them. This class only observes, and sends nothing.
  *
- * <p>When a peer is declared dead, it looks at the time since that peer became suspect. The member
- * is isolated if it has heard from fewer peers in that time than it has lost, or than half of its
- * peers. Suspect peers count as lost, so the verdict comes with the first death. In a large cluster
- * a member hears from few peers within seconds, so there {@link #WITNESSES} stand in for half.
+ * <p>When a peer is declared dead, the detector examines the period since that peer became suspect.
+ * The member is isolated if, in that period, it has heard from fewer peers than it has lost, or
+ * from fewer than half of its peers. Suspect peers count as lost, so the verdict comes with the
+ * first death. In a large cluster a member hears from only a few peers within seconds, so hearing
+ * from {@link #WITNESSES} peers counts as half.
  *
  * <p>A suspicion that no peer confirms takes half a minute to expire. A member that hears no peer
- * at all does not wait for that, and judges after {@link #SILENT_PROBES}.
+ * at all does not wait that long, and decides after {@link #SILENT_PROBES} probe intervals.
  *
  * <p>A peer whose host refuses connections has crashed, so it counts neither as lost nor as a peer.
- * {@link LostPeerChecks} finds that out.
+ * {@link LostPeerChecks} detects that.
  */
 final class IsolationDetector {
   /** After this time, members that still reach each other accept that the lost ones are dead. */
   static final Duration HOLD = Duration.ofMinutes(5);
 
-  /** Probes and the broadcasts of one suspicion bring packets from about twice as many peers. */
+  /**
+   * How many peers prove contact with a large cluster. During one suspicion, probes and broadcasts
+   * bring packets from about twice as many.
+   */
   private static final int WITNESSES = 6;
 
-  /** In this many probe intervals, a member that is in contact is pinged several times. */
+  /**
+   * How many silent probe intervals prove isolation. A member that is in contact is pinged several
+   * times in that period.
+   */
   private static final int SILENT_PROBES = 8;
 
   private record Death(String peer, long suspectedNanos) {}
 
-  /** Since when each peer is suspect, oldest first. */
+  /** The time at which each peer became suspect, oldest first. */
   private final Map<String, Long> suspects = new LinkedHashMap<>();
 
   /** When each peer was declared dead, for as long as that can matter. */
@@ -53,7 +61,7 @@ final class IsolationDetector {
   private final List<Death> unjudged = new ArrayList<>();
   private final long silenceMaxNanos;
 
-  /** While a peer is lost: since when the member has heard no peer. */
+  /** The time since which no peer has been heard. It is kept only while a peer is lost. */
   private long silentSinceNanos;
 
   private @Nullable Long isolatedSinceNanos;
@@ -62,7 +70,10 @@ final class IsolationDetector {
     silenceMaxNanos = SILENT_PROBES * probeInterval.toNanos();
   }
 
-  /** When the suspicion began that led to the isolation; null if the member is not isolated. */
+  /**
+   * Returns the start of the suspicion that led to the isolation, or null if the member is not
+   * isolated.
+   */
   @Nullable Long isolatedSinceNanos() {
     return isolatedSinceNanos;
   }
@@ -79,7 +90,7 @@ final class IsolationDetector {
     }
   }
 
-  /** A peer has joined, returned or refuted a suspicion. */
+  /** Records that a peer has joined, returned or refuted a suspicion. */
   void onAlive(long nowNanos, String peer) {
     forget(peer);
     onHeard(nowNanos, peer);
@@ -106,7 +117,10 @@ final class IsolationDetector {
     dead.put(peer, nowNanos);
   }
 
-  /** This member has not lost the peer: it has left or was reaped, or others found it dead. */
+  /**
+   * Stops counting a peer as lost, because it has left or was reaped, or other members declared it
+   * dead.
+   */
   void forget(String peer) {
     suspects.remove(peer);
     dead.remove(peer);
@@ -114,7 +128,7 @@ final class IsolationDetector {
     heard.remove(peer);
   }
 
-  /** The suspect and dead peers that may still run behind a cut. */
+  /** Returns the suspect and dead peers that may still be running behind a partition. */
   List<String> lostPeers() {
     return Stream.concat(dead.keySet().stream(), suspects.keySet().stream())
         .filter(this::isLost)
@@ -125,7 +139,9 @@ final class IsolationDetector {
     return dead.containsKey(peer) || (suspects.containsKey(peer) && !gone.contains(peer));
   }
 
-  /** A lost peer is not behind a cut: its host has said so, or an operator. */
+  /**
+   * Records that a lost peer is really gone: its host refuses connections, or an operator says so.
+   */
   void onGone(String peer) {
     if (suspects.containsKey(peer)) {
       gone.add(peer);
@@ -135,7 +151,7 @@ final class IsolationDetector {
   }
 
   /**
-   * Renews the verdict at the end of an input.
+   * Updates the verdict at the end of an input.
    *
    * @param peersUp how many peers are alive or suspect
    */
@@ -176,7 +192,10 @@ final class IsolationDetector {
         || (elapsedNanos >= HOLD.toNanos() && !heard.isEmpty());
   }
 
-  /** In a cluster of two, a cut looks like a crash, and a crash must remove the instances. */
+  /**
+   * Returns whether too few peers were heard. In a cluster of two this never holds: a partition
+   * looks like a crash there, and a crash must remove the instances.
+   */
   private boolean isOutnumbered(long peersHeard, int peersUp) {
     int peers = dead.size() + peersUp - gone.size();
     int needed = Math.max(lost(), Math.min(WITNESSES, (peers + 1) / 2));

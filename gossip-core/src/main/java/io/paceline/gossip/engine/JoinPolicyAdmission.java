@@ -99,7 +99,7 @@ final class JoinPolicyAdmission implements AdmissionPolicy {
     try {
       return SerfCodec.decodeTags(meta);
     } catch (WireFormatException e) {
-      return Map.of(); // as everywhere else: a member without tags
+      return Map.of(); // treated as a member without tags, as everywhere else
     }
   }
 }

@@ -13,14 +13,17 @@ import java.util.Deque;
 
 /**
  * Gathers the evidence that ends an isolation (rule F6). While the member seems to be cut off, it
- * pings its lost peers in turn, over UDP and TCP. An ack shows that the cut has healed, so the
- * member reconnects. A refused connection without an ack shows that the network reaches the peer's
- * host, and that the peer has crashed.
+ * pings its lost peers in turn, over UDP and TCP. An ack shows that the partition has healed, so
+ * the member reconnects. A refused connection without an ack shows that the network reaches the
+ * peer's host, and that the peer has crashed.
  */
 final class LostPeerChecks {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** Each refusal adds a ping, so a mass failure is confirmed at this many peers a second. */
+  /**
+   * The pings in one round. Each refused connection adds a ping, so a mass failure is confirmed at
+   * this many peers per second.
+   */
   private static final int PINGS_PER_ROUND = 16;
 
   private final SerfProtocol serf;
@@ -30,7 +33,10 @@ final class LostPeerChecks {
 
   private boolean roundScheduled;
 
-  /** One push/pull brings all members of the other side, so a round starts at most one. */
+  /**
+   * Whether this round has started a push/pull. One is enough to learn all members of the other
+   * side.
+   */
   private boolean reconnected;
 
   LostPeerChecks(SerfProtocol serf, SwimProtocol swim, IsolationDetector isolation) {
@@ -39,7 +45,7 @@ final class LostPeerChecks {
     this.isolation = isolation;
   }
 
-  /** Starts the rounds if the member is isolated, and they do not run already. */
+  /** Starts the rounds if the member is isolated and they are not running yet. */
   void afterInput(long nowNanos) {
     if (!roundScheduled) {
       onRound(nowNanos);

@@ -9,16 +9,16 @@ public interface Outbox extends SwimOutbox {
   void event(EngineEvent event);
 
   /**
-   * Resolve a seed, a host or the name of a provider, off this thread; the answer comes back as
-   * {@link GossipEngine#onResolved}.
+   * Resolve a seed, which is a host or the name of a provider, on another thread. The result
+   * arrives as {@link GossipEngine#onResolved}.
    */
   void resolve(String seed);
 
   /**
    * Count a fault of a peer, and log it at a limited rate.
    *
-   * @param kind a constant of the code
-   * @param detail may contain text of the peer
+   * @param kind a constant, so that the number of kinds is bounded
+   * @param detail a description, which may contain text from the peer
    */
   void fault(String kind, PeerAddress peer, String detail);
 }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What a node knows of the cluster that it belonged to before this start.
  *
- * @param peers the most promising first
+ * @param peers the former peers, starting with those most likely to be running
  */
 public record PreviousRun(Kind kind, List<Peer> peers) {
   /** The run of a node without a data directory. */

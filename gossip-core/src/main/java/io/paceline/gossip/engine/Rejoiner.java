@@ -42,8 +42,8 @@ final class Rejoiner {
   private final List<Peer> missing = new ArrayList<>();
 
   /**
-   * The peers that may run, without those whose hosts have refused the last ping. The one that was
-   * not pinged for longest comes first.
+   * The former peers that may still be running, because their hosts did not refuse the last ping.
+   * They are ordered by the time of their last ping, oldest first.
    */
   private final Set<Peer> unaccounted = new LinkedHashSet<>();
 
@@ -67,12 +67,12 @@ final class Rejoiner {
     return peer.mayRun() && !peer.address().equals(swim.local().address());
   }
 
-  /** Whether no former peer can still run at its address. */
+  /** Returns whether it is certain that no former peer is still running at its address. */
   boolean areAllGone() {
     return unaccounted.isEmpty();
   }
 
-  /** Begins; the first pings go to the most promising peers, which come first. */
+  /** Starts rejoining. The first pings go to the peers that are most likely to be running. */
   void rejoin(long nowNanos) {
     if (hasLeft && seeds.isTrying()) {
       swim.timers().at(nowNanos + SEEDS_POLL.toNanos(), this::rejoin);
@@ -121,7 +121,10 @@ final class Rejoiner {
         });
   }
 
-  /** Each refusal adds a ping, so that the end of a large cluster is confirmed in seconds. */
+  /**
+   * Records a refused connection and pings one more peer, so that the shutdown of a large cluster
+   * is confirmed within seconds.
+   */
   private void onRefused(long nowNanos, Peer peer) {
     unaccounted.remove(peer);
     if (isAlone() && !unaccounted.isEmpty()) {

@@ -18,7 +18,10 @@ public final class RestartingPeers {
 
   RestartingPeers() {}
 
-  /** A peer is alive or suspect, and has these tags. Repeating the tag does not extend the time. */
+  /**
+   * Records the tags of an alive or suspect peer. Repeating the tag does not extend the grace
+   * period.
+   */
   void onUp(long nowNanos, String peer, Map<String, String> tags) {
     String seconds = tags.get(CatalogProtocol.RESTART_TAG);
     if (seconds != null && seconds.matches("[0-9]{1,9}")) {

@@ -16,25 +16,27 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Dials the addresses of seeds: joins through them by a push/pull. The next dial does not wait for
- * the end of the last: a connection that was opened while the network was cut hangs until its
- * time-out, and TCP's own retries back off. The halves of a partition thus merge within ten seconds
- * after it heals.
+ * Dials the addresses of seeds, and joins through them with a push/pull. A dial does not wait for
+ * the previous one to end, because a connection that was opened while the network was cut hangs
+ * until its timeout, and TCP's own retries back off. The halves of a partition thus merge within
+ * ten seconds after it heals.
  *
- * <p>Where a member failed or left, its address may have been given to a member of another cluster,
- * and a push/pull would merge both. So the former member is first pinged by its name. If it does
- * not ack, another process is joined there only if
+ * <p>The address of a member that has failed or left may have been given to a member of another
+ * cluster, and a push/pull would merge the two clusters. So the former member is first pinged by
+ * its name. If it does not ack, another process is joined there only if
  *
  * <ul>
- *   <li>the seed is a host name or provider that still lists the address when no DNS cache can hold
- *       the record of the former member any more, or
+ *   <li>the seed is a host name or provider that still lists the address after the former member's
+ *       record has expired from all DNS caches, or
  *   <li>the seed is an IP address, and the process there knows a member of this cluster, or is
- *       twice found alone: the former member's successor under a new name. An empty push/pull shows
- *       that. It is answered like any other, and names no member.
+ *       found alone twice. It is then the former member's successor under a new name. An empty
+ *       push/pull reveals this: it gets a normal response, but discloses no member.
  * </ul>
  */
 final class SeedDialer {
-  /** The pause after a failed dial while the seed leads to a peer; it doubles with each. */
+  /**
+   * The backoff after a failed dial while the seed leads to a peer. It doubles with each failure.
+   */
   private static final Duration PAUSE = SeedJoiner.REFRESH.minusSeconds(1);
 
   private static final int PAUSE_DOUBLINGS_MAX = 2;
@@ -45,21 +47,26 @@ final class SeedDialer {
    */
   private static final Duration REVISIT = Duration.ofSeconds(60);
 
-  /** The same while the seed leads to an alive member: it may be that one's second address. */
+  /**
+   * Replaces {@link #REVISIT} while the seed leads to an alive member, because the address may be a
+   * second address of that member.
+   */
   private static final Duration REVISIT_WITH_PEERS = Duration.ofMinutes(10);
 
-  /** Two seeds may list one address; it is dialed once for both. */
+  /** The minimum time between two dials, so that an address that two seeds list is dialed once. */
   private static final Duration LEAST_PAUSE = Duration.ofMillis(100);
 
   /** How long resolvers may still serve the address of a process that is gone. */
   private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
 
-  /** How long a process must stay alone before it counts as having no cluster to join. */
+  /**
+   * How long a process must stay alone before it counts as having no cluster of its own to join.
+   */
   private static final Duration PAUSE_ALONE_MIN = Duration.ofSeconds(2);
 
   private static final int DIALS_AT_ONCE_MAX = 8;
 
-  /** What the last dial that has a result has found at an address. */
+  /** What the last completed dial has found at an address. */
   enum Finding {
     /** There was no response, or no dial yet. */
     SILENCE,
@@ -73,7 +80,7 @@ final class SeedDialer {
     PEER
   }
 
-  /** One address. */
+  /** The state of the dials to one address. */
   private static final class Target {
     final PeerAddress address;
 
@@ -93,7 +100,7 @@ final class SeedDialer {
     /** Whether the address responded although no member advertises it. */
     boolean reached;
 
-    /** The process that is alone there, and since when that is known. */
+    /** The name of the process that was found alone at the address, and when it was first found. */
     String foundAlone = "";
 
     long foundAloneNanos;
@@ -109,7 +116,8 @@ final class SeedDialer {
   private final Map<PeerAddress, Target> targets = new HashMap<>(); // looked up, never iterated
 
   /**
-   * @param tried gets an address and what went wrong there, empty if states were exchanged
+   * Creates a dialer. {@code tried} receives each dialed address with the error, which is empty if
+   * the push/pull succeeded.
    */
   SeedDialer(SerfProtocol serf, SwimProtocol swim, BiConsumer<PeerAddress, String> tried) {
     this.serf = serf;
@@ -130,13 +138,13 @@ final class SeedDialer {
         || (target != null && target.reached && nowNanos - target.dialedNanos < REVISIT.toNanos());
   }
 
-  /** Whether an address was dialed, and nothing is known of it yet. */
+  /** Returns whether an address has been dialed, but there is no result yet. */
   boolean isAwaited(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.awaited;
   }
 
-  /** Whether the last dial of an address that has a result has failed. */
+  /** Returns whether the last completed dial of an address has failed. */
   boolean hasFailed(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.failures > 0;
@@ -157,7 +165,8 @@ final class SeedDialer {
    *
    * @param isIpAddress whether the seed is an IP address, not a host name
    * @param urgent whether the seed leads to no peer at the moment
-   * @param first whether only the first dial is wanted, since its answer may be on its way
+   * @param first whether only the first dial is wanted, because its response may still be on its
+   *     way
    */
   void dial(
       long nowNanos, PeerAddress address, boolean isIpAddress, boolean urgent, boolean first) {
@@ -191,7 +200,7 @@ final class SeedDialer {
     serf.join(nowNanos, target.address);
   }
 
-  // ---- where a member failed or left ----
+  // ---- the address of a member that has failed or left ----
 
   private void verify(long nowNanos, Target target, FormerMember former, boolean isIpAddress) {
     boolean pinged =
@@ -229,7 +238,7 @@ final class SeedDialer {
   /**
    * Handles the member list of an inspected process.
    *
-   * @param nodes empty if there was no response
+   * @param nodes the members; empty if there was no response
    */
   private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
     List<String> alive =
@@ -258,7 +267,7 @@ final class SeedDialer {
 
   // ---- outcomes ----
 
-  /** A joining push/pull is over; it may have been one of these. */
+  /** Handles the end of a joining push/pull, which this dialer may have started. */
   void onPushPullDone(PeerAddress address, String error) {
     Target target = targets.get(address);
     if (target != null && target.joining > 0) {

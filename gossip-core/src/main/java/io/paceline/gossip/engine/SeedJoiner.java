@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  * skipped. So a node may start before its seeds, before its network, or before its DNS records are
  * complete, and the halves of a partition find each other again.
  *
- * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}, the first few
- * times sooner: nodes that are started together, after a power cut, miss their seeds by a moment
- * only. Once it leads to a peer, or lists the local address only, it is resolved every {@link
- * #REFRESH}, and less often in a large cluster. All waits are jittered, so that many nodes do not
- * dial one seed at once.
+ * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}. The first few
+ * retries come sooner, because nodes that start together, as after a power cut, miss their seeds
+ * only by a moment. Once it leads to a peer, or lists the local address only, it is resolved every
+ * {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many nodes
+ * do not dial one seed at once.
  *
  * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
  * as another cluster's. It keeps no node waiting, and is dialed again with the longer pauses.
@@ -36,7 +36,7 @@ final class SeedJoiner {
   static final Duration RETRY = Duration.ofSeconds(5);
   static final Duration REFRESH = Duration.ofSeconds(15);
 
-  /** Each further wait is twice as long, up to {@link #RETRY}. */
+  /** The first retry delay. It doubles each time, up to {@link #RETRY}. */
   private static final Duration FIRST_RETRY = RETRY.dividedBy(16);
 
   /** The timeout of a lookup. */
@@ -80,7 +80,7 @@ final class SeedJoiner {
     this.dialer = new SeedDialer(serf, swim, this::onTried);
   }
 
-  /** Tries the seeds at once, the known ones too. */
+  /** Tries the given seeds immediately, including those that are already known. */
   void join(long nowNanos, Map<String, SeedKind> kinds) {
     kinds.forEach(
         (name, kind) -> {
@@ -127,11 +127,11 @@ final class SeedJoiner {
   }
 
   /**
-   * Whether no member runs at any other address of the seeds.
+   * Returns whether it is certain that no member runs at any other address of the seeds.
    *
    * @param firstStart whether this node has never had a peer. A silent seed then counts as a host
-   *     that is not set up yet, unless it is in one list with this node: such a list, like the
-   *     endpoints of a Kubernetes service, names the members that exist
+   *     that is not set up yet. The exception is a list that also contains this node, such as the
+   *     endpoints of a Kubernetes service, because such a list names only members that exist
    */
   boolean areOthersVacant(boolean firstStart) {
     return seeds.values().stream()
@@ -209,8 +209,8 @@ final class SeedJoiner {
   }
 
   /**
-   * The answer to {@link Outbox#resolve}. While a name cannot be resolved none of its former
-   * addresses is dialed: they may have been given to others.
+   * Handles the result of {@link Outbox#resolve}. While a name cannot be resolved, its former
+   * addresses are not dialed, because they may have been reassigned.
    */
   void onResolved(long nowNanos, String name, List<PeerAddress> addresses) {
     Seed seed = seeds.get(name);
@@ -243,7 +243,7 @@ final class SeedJoiner {
     Optional<PeerAddress> peer =
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
     peer.ifPresent(address -> out.event(new EngineEvent.SeedTried(name, address, "", 0)));
-    boolean early = !backoff.hasReachedLongest(); // the first dial may well be answered yet
+    boolean early = !backoff.hasReachedLongest(); // the first dial may still get a response
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
       dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);
@@ -264,7 +264,7 @@ final class SeedJoiner {
     return missing;
   }
 
-  /** A joining push/pull is over; it may have been one of the dialer's. */
+  /** Handles the end of a joining push/pull, which the dialer may have started. */
   void onPushPullDone(PeerAddress address, String error) {
     dialer.onPushPullDone(address, error);
   }

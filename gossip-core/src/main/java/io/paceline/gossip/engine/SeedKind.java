@@ -3,16 +3,16 @@ package io.paceline.gossip.engine;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.message.PeerAddress;
 
-/** What it means that a seed lists an address. */
+/** How much the fact that a seed lists an address says about that address. */
 public enum SeedKind {
-  /** The seed is that IP address, so it also lists it after another cluster has taken it over. */
+  /** The seed is an IP address, so it stays listed even after another cluster has taken it over. */
   ADDRESS,
   /** A host name or a provider, which lists members of this cluster. */
   LIST,
   /** A provider that lists the members of other clusters too. */
   SHARED_LIST;
 
-  /** The kind of a seed that is written {@code HOST} or {@code HOST:PORT}. */
+  /** Returns the kind of a seed that is written {@code HOST} or {@code HOST:PORT}. */
   static SeedKind ofHost(String seed) {
     return HostAndPort.parse(seed, PeerAddress.DEFAULT_PORT).isIpAddress() ? ADDRESS : LIST;
   }

@@ -7,11 +7,12 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Spreads a leap of the event clock or the query clock by push/pulls.
+ * Spreads a jump of the event clock or the query clock through push/pulls.
  *
- * <p>A member drops events and queries that are 512 behind its clock. A forged message that is not
- * gossiped would thus cut it off, until the regular push/pulls have carried its clock to all peers.
- * That takes minutes. Here each member whose clocks leap passes that on within seconds.
+ * <p>A member drops events and queries that are 512 ticks behind its clock. A forged message that
+ * advances only its clock would therefore make it drop everything, until the regular push/pulls
+ * have carried that clock to all peers. That takes minutes. So a member whose clocks jump passes
+ * them on within seconds.
  */
 final class ClockSync {
   private static final long LEAP = EventBuffer.SLOTS / 2;
@@ -40,7 +41,7 @@ final class ClockSync {
     this.queryClock = queryClock;
   }
 
-  /** The clocks may have advanced. */
+  /** Checks whether the clocks have jumped. */
   void check(long nowNanos) {
     boolean leapt =
         eventClock.getAsLong() - eventsShared > LEAP
@@ -51,7 +52,7 @@ final class ClockSync {
     }
   }
 
-  /** A peer has the clocks as they are now. */
+  /** Records that a peer has received the current clocks. */
   void onShared() {
     eventsShared = eventClock.getAsLong();
     queriesShared = queryClock.getAsLong();

@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the user events of the last 512 Lamport times, to tell new ones from those that were
- * seen, and to hand them to peers at push/pull. Not thread-safe.
+ * Remembers the user events of the last 512 Lamport times, to detect duplicates and to send the
+ * events to peers in a push/pull. Not thread-safe.
  *
- * <p>A ring indexed by Lamport time modulo its size. It is bounded in events and in bytes. Beyond
- * that the oldest events are evicted. Events of their age are rejected from then on, because
- * duplicates could no longer be detected.
+ * <p>The buffer is a ring, indexed by the Lamport time modulo its size. It limits both the number
+ * of events and their bytes, and evicts the oldest events at a limit. Events as old as the evicted
+ * ones are rejected from then on, because duplicates could no longer be detected.
  */
 final class EventBuffer {
   static final int SLOTS = 512;
@@ -23,13 +23,13 @@ final class EventBuffer {
 
   /** The classification of a received event. */
   enum Verdict {
-    /** Never seen: to be delivered and passed on. */
+    /** The event is new, and must be delivered and rebroadcast. */
     NEW,
-    /** Seen before. */
+    /** The event has been seen before. */
     DUPLICATE,
-    /** Too old for duplicate detection. */
+    /** The event is too old to check for duplicates. */
     OLD,
-    /** Exceeds the limit for its Lamport time. */
+    /** There are too many events with the same Lamport time. */
     EXCESS
   }
 
@@ -100,12 +100,14 @@ final class EventBuffer {
     }
   }
 
-  /** From now on everything before a Lamport time is old. */
+  /** Treats all events before the given Lamport time as old from now on. */
   void raiseFloor(long lTime) {
     floor = Math.max(floor, lTime);
   }
 
-  /** All that is remembered, oldest first: the same object as long as nothing changed. */
+  /**
+   * Returns the buffered events, oldest first. The list is the same object until something changes.
+   */
   List<EventsAt> events() {
     if (view == null) {
       view =

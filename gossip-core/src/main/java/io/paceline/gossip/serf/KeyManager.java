@@ -4,8 +4,8 @@ import io.paceline.catalog.Bytes;
 import java.util.List;
 
 /**
- * The keyring as operators change it by key queries. Called on the engine's thread; it takes effect
- * for the next packet.
+ * The keyring, as key queries change it. The methods are called on the engine's thread, and a
+ * change takes effect with the next packet.
  */
 public interface KeyManager {
   /**
@@ -29,10 +29,12 @@ public interface KeyManager {
    */
   void remove(Bytes key);
 
-  /** All keys, the primary first; never empty. */
+  /** Returns all keys, with the primary key first. The list is never empty. */
   List<Bytes> keys();
 
-  /** The Lamport time of the last requested change, also of an earlier run; 0 if none is known. */
+  /**
+   * Returns the Lamport time of the last requested change, even if an earlier run made it, or 0.
+   */
   long changeTime();
 
   /**

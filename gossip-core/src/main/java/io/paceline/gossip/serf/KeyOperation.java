@@ -17,7 +17,7 @@ public enum KeyOperation {
     this.queryName = queryName;
   }
 
-  /** The name of the internal query. */
+  /** Returns the name of the internal query. */
   public String queryName() {
     return queryName;
   }

@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and answers the internal queries that list and change keys. Any process with a key may send
- * them: there is no further authorisation in Serf's protocol.
+ * Sends and responds to the internal queries that list and change keys. Any process with a key may
+ * send them: there is no further authorisation in Serf's protocol.
  *
- * <p>A recorded query must not change the keys again. So a change has to come from a member, and
- * must be neither older than the last change nor from before this process joined.
+ * <p>A recorded query must not change the keys when it is replayed. So a change has to come from a
+ * member, and must be neither older than the last change nor from before this process joined.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
@@ -40,16 +40,14 @@ final class KeyQueries {
 
   private boolean knowsClock;
 
-  /**
-   * @param keys null if nothing is encrypted
-   */
+  /** Creates the handler. {@code keys} is null if gossip is not encrypted. */
   KeyQueries(Queries queries, MemberDirectory directory, @Nullable KeyManager keys) {
     this.queries = queries;
     this.directory = directory;
     this.keys = keys;
   }
 
-  // ---- asking ----
+  // ---- sending ----
 
   /*
    * The responses are counted against the alive members. A member that did not respond may still
@@ -129,9 +127,12 @@ final class KeyQueries {
     }
   }
 
-  // ---- answering ----
+  // ---- responding ----
 
-  /** After a restart of all members, no peer has a clock that shows which changes are old. */
+  /**
+   * Restores the clock of the last change. After a restart of all members, no peer's clock would
+   * show which changes are old.
+   */
   void start(long nowNanos, LamportClock clock) {
     if (keys != null && clock.witness(nowNanos, keys.changeTime())) {
       changesFrom = clock.time();
@@ -160,7 +161,7 @@ final class KeyQueries {
       return refused("the request is not from a member");
     }
     if (query.lTime() < changesFrom) {
-      queries.shareClock(nowNanos, query.source()); // a true sender's next attempt then succeeds
+      queries.shareClock(nowNanos, query.source()); // a genuine sender's next attempt then succeeds
       return refused("the request is out of date and may be a replay; send it again");
     }
     changesFrom = query.lTime();
@@ -184,7 +185,7 @@ final class KeyQueries {
     }
   }
 
-  /** All keys, or as many as fit into a response. */
+  /** Returns all keys, or as many as fit into a response. */
   private KeyResponse list(QueryMessage query) {
     if (keys == null) {
       return refused(NO_KEYS);

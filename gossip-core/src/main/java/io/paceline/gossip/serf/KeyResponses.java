@@ -26,7 +26,7 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     return unresponsive.isEmpty() && responses.values().stream().allMatch(KeyResponse::result);
   }
 
-  /** How many members have each key, by its base64 text; only after a listing. */
+  /** Returns how many members have each key, by its base64 text. Only a listing fills this map. */
   public Map<String, Integer> keyCounts() {
     Map<String, Integer> counts = new TreeMap<>();
     responses
@@ -35,7 +35,10 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     return counts;
   }
 
-  /** How many members encrypt with each key, by its base64 text; only after a listing. */
+  /**
+   * Returns how many members encrypt with each key, by its base64 text. Only a listing fills this
+   * map.
+   */
   public Map<String, Integer> primaryKeyCounts() {
     Map<String, Integer> counts = new TreeMap<>();
     for (KeyResponse response : responses.values()) {
@@ -46,7 +49,7 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     return counts;
   }
 
-  /** What the caller of the operation is told. */
+  /** Returns the report for the caller of the operation. */
   public KeyringReport report() {
     Map<String, String> errors = new LinkedHashMap<>();
     responses.forEach(

@@ -12,12 +12,12 @@ final class LamportClock {
     this.limit = limit;
   }
 
-  /** The number for the next message; it does not move the clock. */
+  /** Returns the time for the next message, without advancing the clock. */
   long time() {
     return time;
   }
 
-  /** The number for a message that leaves now; the clock moves past it. */
+  /** Returns the time for a message that is sent now, and advances the clock past it. */
   long tick() {
     return time++;
   }

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 final class LeaveSequence {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** A seed that drops packets delays the leave by this long; less than a node's leave timeout. */
+  /** How long a leave waits for a join in progress. It is less than a node's leave timeout. */
   private static final long JOIN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final SerfConfig.Leaving config;
@@ -31,9 +31,7 @@ final class LeaveSequence {
 
   private boolean begun;
 
-  /**
-   * @param hasPeers whether there is a peer to receive the broadcasts
-   */
+  /** Creates the sequence. {@code hasPeers} tells whether any peer can receive the broadcasts. */
   LeaveSequence(
       SerfConfig.Leaving config,
       SwimView swim,
@@ -47,7 +45,7 @@ final class LeaveSequence {
     this.finished = finished;
   }
 
-  /** Begins to leave, once. */
+  /** Begins the leave. Further calls do nothing. */
   void begin(long nowNanos) {
     if (begun) {
       return;

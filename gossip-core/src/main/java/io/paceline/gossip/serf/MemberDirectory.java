@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All members that the Serf layer remembers, in any status, ordered by name. It knows no rules; see
- * {@link MemberStates}. Not thread-safe, but the list that it publishes is immutable.
+ * All members that the Serf layer remembers, in any status, ordered by name. The rules for their
+ * transitions are in {@link MemberStates}. Not thread-safe, but the list that it publishes is
+ * immutable.
  */
 final class MemberDirectory {
   private static final Comparator<MemberEntry> BY_DEPARTURE =
@@ -48,7 +49,7 @@ final class MemberDirectory {
     return byName.get(name);
   }
 
-  /** Adds an entry, or replaces the one of its name. */
+  /** Adds an entry, or replaces the entry with the same name. */
   void put(MemberEntry entry) {
     uncount(entry.name());
     byName = byName.with(entry.name(), entry);
@@ -99,22 +100,24 @@ final class MemberDirectory {
     return byName.values();
   }
 
-  /** The failed members, earliest departure first. */
+  /** Returns the failed members, earliest departure first. */
   NavigableSet<MemberEntry> failed() {
     return Collections.unmodifiableNavigableSet(failed);
   }
 
-  /** The members that have left, earliest departure first. */
+  /** Returns the members that have left, earliest departure first. */
   NavigableSet<MemberEntry> left() {
     return Collections.unmodifiableNavigableSet(left);
   }
 
-  /** The member that failed or left first. */
+  /** Returns the member that failed or left first. */
   Optional<MemberEntry> firstDeparted() {
     return Stream.concat(failed.stream().limit(1), left.stream().limit(1)).min(BY_DEPARTURE);
   }
 
-  /** Members that are neither failed nor have left: the size of the cluster. */
+  /**
+   * Returns the number of members that have neither failed nor left, which is the cluster's size.
+   */
   int up() {
     return byName.size() - failed.size() - left.size();
   }
@@ -123,12 +126,12 @@ final class MemberDirectory {
     return entries().stream().filter(wanted).toList();
   }
 
-  /** Up to {@code count} of those that match, chosen uniformly at random. */
+  /** Returns up to {@code count} matching members, chosen uniformly at random. */
   List<MemberEntry> random(RandomGenerator random, int count, Predicate<MemberEntry> wanted) {
     return byName.random(random, count, wanted);
   }
 
-  /** All members as they are now: the same object as long as nothing changed. */
+  /** Returns all members as they are now: the same object as long as nothing changed. */
   List<Member> members() {
     if (view == null) {
       view = byName.values(MemberEntry::view);
@@ -136,7 +139,7 @@ final class MemberDirectory {
     return view;
   }
 
-  /** The last member that failed or left at an address; null if none did. */
+  /** Returns the last member that failed or left at an address, or null if there is none. */
   @Nullable FormerMember formerMemberAt(PeerAddress address) {
     if (up() == size()) {
       return null;
@@ -153,8 +156,11 @@ final class MemberDirectory {
     return up() > (entry == null || entry.isFailedOrLeft() ? 0 : 1);
   }
 
-  /** The SWIM layer raises the local incarnation without an event when it refutes. */
-  @SuppressWarnings("ReferenceEquality") // what is known of a member is replaced by every change
+  /**
+   * Updates the local member's entry. The SWIM layer raises the local incarnation without an event
+   * when it refutes.
+   */
+  @SuppressWarnings("ReferenceEquality") // every change replaces a member's object
   MemberEntry refreshLocal(SwimMember local) {
     MemberEntry entry = get(local.name());
     if (entry == null) {

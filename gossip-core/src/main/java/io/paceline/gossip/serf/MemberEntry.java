@@ -9,9 +9,9 @@ import java.util.Map;
 /**
  * The Serf layer's state of one member. It outlives the SWIM layer's entry.
  *
- * @param view what users see of it
+ * @param view the member as users see it
  * @param statusLTime the Lamport time of the last intent that counted; older ones are ignored
- * @param departedAtNanos since when it is failed or left
+ * @param departedAtNanos when the member failed or left
  * @param prunePending whether to remove it as soon as it has failed or left
  */
 record MemberEntry(

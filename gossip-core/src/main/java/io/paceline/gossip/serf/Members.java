@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class Members {
   private Members() {}
 
-  /** Finds a member by binary search in a list that is ordered by name. */
+  /** Returns finds a member by binary search in a list that is ordered by name. */
   public static Optional<Member> find(List<Member> members, String name) {
     int low = 0;
     int high = members.size();
@@ -31,12 +31,12 @@ public final class Members {
     return Optional.empty();
   }
 
-  /** The differences between two lists that are ordered by name. */
+  /** Returns the differences between two lists that are ordered by name. */
   public static List<Difference<Member>> differences(List<Member> before, List<Member> after) {
     return Difference.between(before, after, Comparator.comparing(Member::name));
   }
 
-  /** A member with these values. */
+  /** Creates a member with the given values. */
   public static Member of(
       String name,
       PeerAddress address,

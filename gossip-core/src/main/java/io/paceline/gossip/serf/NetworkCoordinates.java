@@ -34,7 +34,7 @@ final class NetworkCoordinates {
     this.drops = drops;
   }
 
-  /** What an ack carries. */
+  /** Returns the payload for an ack, which is the local coordinate. */
   Bytes ackPayload() {
     if (payload == null) {
       payload = SerfCodec.encodeCoordinate(vivaldi.coordinate());
@@ -42,7 +42,7 @@ final class NetworkCoordinates {
     return payload;
   }
 
-  /** A ping was acked. Members without a Serf layer send no payload. */
+  /** Handles an ack's payload. Members without a Serf layer send none. */
   void onPingAcked(String peer, long rttNanos, Bytes received) {
     if (received.isEmpty()) {
       return;
@@ -65,7 +65,7 @@ final class NetworkCoordinates {
     peers = peers.without(peer);
   }
 
-  /** The keys of {@link #all}; the same object while they do not change. */
+  /** Returns the keys of {@link #all}; the same object while they do not change. */
   Set<String> members() {
     if (members == null) {
       members = all().keySet();
@@ -73,19 +73,19 @@ final class NetworkCoordinates {
     return members;
   }
 
-  /** The coordinates of this member and of all peers that acked its pings, by name. */
+  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> all() {
     return peers.with(localName, vivaldi.coordinate());
   }
 
-  /** The coordinate of a member, if it answered a ping of ours. */
+  /** Returns the coordinate of a member, if it has acked a local ping. */
   private Optional<Coordinate> coordinate(String name) {
     return name.equals(localName)
         ? Optional.of(vivaldi.coordinate())
         : Optional.ofNullable(peers.get(name));
   }
 
-  /** The estimated round trip between two members. */
+  /** Returns the estimated round trip between two members. */
   Optional<Duration> rtt(String a, String b) {
     return coordinate(a)
         .flatMap(first -> coordinate(b).map(second -> Vivaldi.distanceSeconds(first, second)))

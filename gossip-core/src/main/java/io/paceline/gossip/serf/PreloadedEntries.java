@@ -11,7 +11,7 @@ import java.util.Objects;
 public final class PreloadedEntries {
   final SortedTree<String, MemberEntry> byName;
 
-  /** Entries for alive members with different names. */
+  /** Creates the entries of alive members, whose names must differ. */
   public PreloadedEntries(List<SwimMember> members) {
     KnownTags tags = new KnownTags();
     SortedTree<String, MemberEntry> entries = SortedTree.empty();
@@ -22,7 +22,7 @@ public final class PreloadedEntries {
     byName = entries;
   }
 
-  /** The decoded tags of one of the members. */
+  /** Returns the decoded tags of one of the members. */
   public Map<String, String> tags(String name) {
     return Objects.requireNonNull(byName.get(name), name).tags();
   }

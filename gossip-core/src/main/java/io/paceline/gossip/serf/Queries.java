@@ -36,10 +36,10 @@ final class Queries {
   /** The name prefix of Serf's internal queries. */
   static final String INTERNAL = "_serf_";
 
-  /** This node's queries that collect responses at the same time. */
+  /** The limit on this node's queries that are collecting responses. */
   static final int RUNNING_MAX = 256;
 
-  /** Queries of peers that await the application's response. */
+  /** The limit on peers' queries that await the application's response. */
   static final int PENDING_MAX = 1024;
 
   /** Caps the timeout that the originator requests. */
@@ -88,7 +88,7 @@ final class Queries {
     keyQueries.start(nowNanos, clock);
   }
 
-  // ---- asking ----
+  // ---- sending queries ----
 
   /**
    * Sends a query to the cluster, including this member.
@@ -116,7 +116,7 @@ final class Queries {
   private QueryMessage query(QueryRequest request) {
     return new QueryMessage(
         clock.time(),
-        random.nextInt() & Integer.MAX_VALUE, // agents use 31 bits
+        random.nextInt() & Integer.MAX_VALUE, // Serf's agents use 31 bits
         swim.local().address(),
         swim.local().name(),
         QueryFilters.encode(request),
@@ -181,7 +181,7 @@ final class Queries {
     }
   }
 
-  /** A response by packet; only members may respond, which bounds what a query gathers. */
+  /** Handles a response. Only members may respond, which bounds what a query collects. */
   void onResponse(long nowNanos, QueryResponse response) {
     Running found = running.get(response.lTime());
     if (found == null || found.query.id() != response.id()) {
@@ -264,9 +264,9 @@ final class Queries {
   }
 
   /**
-   * The application's answer.
+   * Sends the application's response.
    *
-   * @return false if the query has timed out or was already answered
+   * @return false if the query has timed out or already has a response
    * @throws IllegalArgumentException if it is too large; the caller may respond again
    */
   boolean respond(long nowNanos, long id, Bytes payload) {
@@ -289,12 +289,12 @@ final class Queries {
   // ---- the conflict query ----
 
   /*
-   * Serf's _serf_conflict query asks which address this node has for a name. A serf agent asks that
-   * if another process has its name, and exits unless most answers name its own address. Paceline
-   * itself asks in another way, see LocalNameConflict.
+   * Serf's _serf_conflict query asks which address this node has for a name. A Serf agent sends it
+   * if another process has its name, and exits unless most responses name its own address.
+   * Paceline itself resolves conflicts differently; see LocalNameConflict.
    */
 
-  /** The member that has the name abstains. */
+  /** Responds to a conflict query, unless the name is the local member's, which abstains. */
   private void answerConflict(long nowNanos, QueryMessage query) {
     String name = query.payload().utf8();
     if (name.equals(swim.local().name())) {
@@ -314,7 +314,7 @@ final class Queries {
         member.name(), member.address(), entry.tags(), code(entry.status()), member.versions());
   }
 
-  /** Serf's number of a status. */
+  /** Returns Serf's numeric code for a status. */
   private static int code(MemberStatus status) {
     return switch (status) {
       case ALIVE -> 1;
@@ -435,8 +435,8 @@ final class Queries {
   }
 
   /**
-   * Remembers the queries of the last 512 Lamport times by their ids, to tell new ones from those
-   * that were seen. Not thread-safe.
+   * Remembers the queries of the last 512 Lamport times by their ids, to detect duplicates. Not
+   * thread-safe.
    */
   private static final class QueryBuffer {
     static final int SLOTS = 512;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether a query is meant for a member. All filters must pass; one that cannot be read, or is of
- * an unknown type, passes no member.
+ * Decides whether a query targets a member. All filters must match. A filter that is malformed or
+ * of an unknown type matches no member.
  */
 final class QueryFilters {
   static final int FILTERS_MAX = 32;

@@ -5,9 +5,9 @@ import io.paceline.catalog.Bytes;
 /**
  * A received query that the application may respond to.
  *
- * @param number identifies it in the response; unique within this node
+ * @param number identifies the query when responding; unique within this node
  * @param name the query's name
- * @param payload for the application
+ * @param payload the application's payload
  * @param source the originating member
  * @param deadlineNanos engine time at which the query times out
  */

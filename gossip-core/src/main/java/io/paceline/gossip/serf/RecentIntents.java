@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intents about members that are not known yet: an intent may overtake the alive message of its
- * member. The latest per name is kept for some minutes, of a limited number of names. Not
+ * Buffers intents about members that are not known yet, because an intent may overtake its member's
+ * alive message. It keeps the latest intent for a few minutes, for a limited number of names. Not
  * thread-safe.
  */
 final class RecentIntents {
@@ -32,7 +32,7 @@ final class RecentIntents {
       byName.put(name, known);
       return false;
     }
-    byName.put(name, new Recent(leave, lTime, nowNanos)); // last in the order of age
+    byName.put(name, new Recent(leave, lTime, nowNanos)); // moves it to the end, as the youngest
     if (byName.size() > namesMax) {
       byName.remove(byName.keySet().iterator().next());
     }

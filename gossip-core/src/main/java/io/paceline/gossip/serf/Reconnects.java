@@ -22,7 +22,10 @@ import java.util.random.RandomGenerator;
  * crashed members may miss each other for minutes.
  */
 final class Reconnects {
-  /** A member that is cut off from a large cluster needs to reach a few of it, not all. */
+  /**
+   * The limit on dials per round. A member that is cut off from a large cluster needs to reach only
+   * a few peers.
+   */
   private static final int DIALS_MAX = 16;
 
   private final MemberDirectory directory;

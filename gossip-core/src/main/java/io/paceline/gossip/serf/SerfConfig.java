@@ -17,8 +17,9 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /**
    * A graceful leave.
    *
-   * @param broadcastTimeout how long each of the two leave broadcasts may take to spread. Both and
-   *     the delay must fit in the time that a closing node allows, or peers see a crash
+   * @param broadcastTimeout how long each of the two leave broadcasts may take to spread. The two
+   *     timeouts and the delay must together fit into the time that a closing node allows, or peers
+   *     see a crash
    * @param propagateDelay how long the node keeps acking probes afterwards, while the leave
    *     propagates
    */
@@ -61,8 +62,8 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
    * User events.
    *
    * @param bytesMax the maximum encoded size of an event fired by this node
-   * @param coalescePeriod how long at most events of one name are gathered before the latest is
-   *     delivered; zero delivers each
+   * @param coalescePeriod the longest time that events with one name are collected before the
+   *     latest is delivered; zero delivers every event
    * @param quiescentPeriod coalesced events are delivered early if none arrives for this long
    * @param replay whether events from before our join are delivered
    */
@@ -102,7 +103,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
     }
   }
 
-  /** The defaults for the given SWIM timing. */
+  /** Returns the defaults for the given SWIM timing. */
   public static SerfConfig of(SwimConfig swim) {
     return new SerfConfig(
         new Leaving(Duration.ofMillis(1500), Duration.ofSeconds(1)),
@@ -117,7 +118,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
         new Queries(1024, 1024, swim.gossip().interval().multipliedBy(Queries.GOSSIP_INTERVALS)));
   }
 
-  /** What Consul's agents use in a LAN pool. */
+  /** Returns the settings that Consul's agents use in a LAN pool. */
   public static SerfConfig consul(SwimConfig swim) {
     SerfConfig serf = of(swim);
     Memory memory = serf.memory();

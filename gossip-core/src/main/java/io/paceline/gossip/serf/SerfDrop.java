@@ -1,6 +1,8 @@
 package io.paceline.gossip.serf;
 
-/** Why a message of a peer was dropped. Each is counted; none changes anything else. */
+/**
+ * The reasons for which a peer's message is dropped. A drop is counted, and has no other effect.
+ */
 public enum SerfDrop {
   MALFORMED("The message cannot be decoded."),
   IMPLAUSIBLE_TIME("Its Lamport time is higher than any correct clock can be."),
@@ -16,7 +18,7 @@ public enum SerfDrop {
     this.description = description;
   }
 
-  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  /** Returns the description that {@code docs/reference/metrics.md} shows. */
   public String description() {
     return description;
   }

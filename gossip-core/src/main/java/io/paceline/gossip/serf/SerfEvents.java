@@ -14,7 +14,7 @@ public interface SerfEvents {
 
   void userEvent(UserEvent event);
 
-  /** A query for the application, which may answer it by {@link SerfProtocol#respond}. */
+  /** Delivers a query to the application, which may call {@link SerfProtocol#respond}. */
   void query(ReceivedQuery query);
 
   /** Reports progress of the local query with this token. */

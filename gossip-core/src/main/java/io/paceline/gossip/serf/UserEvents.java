@@ -17,15 +17,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * User events: each is delivered once, at every member, and passed on byte for byte. Their order is
- * that of the event clock only roughly; nothing here puts them in order.
+ * Sends and receives user events. Each member delivers an event once, and rebroadcasts it
+ * unchanged. Events arrive only roughly in the order of their Lamport times, and are not sorted.
  */
 final class UserEvents {
 
   /** The limit on pending names; exceeding it flushes all of them. */
   static final int NAMES_MAX = 1024;
 
-  /** Events of one name and one Lamport time: none of them is later, so all are kept. */
+  /**
+   * The limit on events with the same name and Lamport time. None supersedes another, so all are
+   * kept.
+   */
   private static final int EVENTS_PER_NAME_MAX = 64;
 
   private final SerfConfig.Events config;
@@ -73,7 +76,7 @@ final class UserEvents {
     broadcasts.event(body);
   }
 
-  /** An event from gossip; if it is new it is passed on. */
+  /** Handles a gossiped event, and rebroadcasts it if it is new. */
   void onEvent(long nowNanos, UserEventMessage event, Bytes body) {
     if (handleUserEvent(nowNanos, event) && broadcasts.fits(body)) {
       broadcasts.event(body);
@@ -130,8 +133,9 @@ final class UserEvents {
   // ---- coalescing ----
 
   /*
-   * Of a burst with one name, only the latest is delivered, after the quiescent period or the
-   * coalesce period. Events without the coalesce flag are delivered immediately.
+   * Delivers an event. Of a burst of events with one name, only the latest is delivered, after the
+   * quiescent period or the coalesce period. Events without the coalesce flag are delivered
+   * immediately.
    */
 
   private void deliver(long nowNanos, UserEvent event) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The algorithm is Vivaldi with a height [1], stabilised by a median filter over the last
  * samples of each peer and by gravity towards the origin [2], and with an adjustment term for what
- * an Euclidean space cannot express [3]. The constants are Serf's, because all members of a cluster
+ * a Euclidean space cannot express [3]. The constants are Serf's, because all members of a cluster
  * must move by the same rules.
  *
  * <ol>
@@ -95,9 +95,9 @@ public final class Vivaldi {
   }
 
   /**
-   * Moves by one measurement.
+   * Moves the local coordinate according to one measurement.
    *
-   * @return false if the peer's coordinate or the round trip makes no sense; nothing is changed
+   * @return false if the peer's coordinate or the round trip is implausible; nothing is changed
    */
   boolean update(String peer, Coordinate other, long rttNanos) {
     double measured = rttNanos / 1e9;
@@ -164,7 +164,7 @@ public final class Vivaldi {
     }
   }
 
-  /** Two members at the same point must move apart in different directions. */
+  /** Returns a random direction, so that two members at the same point move apart. */
   private double[] randomDirection() {
     double[] direction = new double[DIMENSIONS];
     for (int i = 0; i < DIMENSIONS; i++) {
@@ -200,7 +200,7 @@ public final class Vivaldi {
     return rawDistanceSeconds(vector, height, other);
   }
 
-  /** The estimated round trip between the owners of two coordinates that are valid, in seconds. */
+  /** Returns the estimated round trip between two valid coordinates, in seconds. */
   public static double distanceSeconds(Coordinate a, Coordinate b) {
     return distanceSeconds(a.vector().toArray(), a.height(), a.adjustment(), b);
   }
@@ -216,7 +216,10 @@ public final class Vivaldi {
     return euclidean(vector, other.vector()) + height + other.height();
   }
 
-  /** Whether round trips can explain a coordinate. Another would displace this member for hours. */
+  /**
+   * Returns whether real round trips can explain a coordinate. An implausible one would displace
+   * the local coordinate for hours.
+   */
   private static boolean isPlausible(Coordinate coordinate) {
     return isValid(coordinate)
         && coordinate.error() >= 0

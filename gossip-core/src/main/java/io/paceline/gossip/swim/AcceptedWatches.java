@@ -12,7 +12,7 @@ import java.util.Map;
  * their own, so they neither take the slots of other streams nor are refused because of them.
  *
  * <p>A watcher need not be known: it may have learned of the local member first. At the limit, the
- * oldest watch is closed that is not from a predecessor on the ring.
+ * oldest watch that is not from a predecessor on the ring is closed.
  */
 final class AcceptedWatches {
   private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}
@@ -20,7 +20,7 @@ final class AcceptedWatches {
   private final SwimCore core;
   private final CrashWatches own;
 
-  /** The oldest first. */
+  /** The accepted watches, oldest first. */
   private final Map<StreamId, Accepted> accepted = new LinkedHashMap<>();
 
   AcceptedWatches(SwimCore core, CrashWatches own) {
@@ -32,7 +32,7 @@ final class AcceptedWatches {
     if (accepted.size() >= SwimLimits.WATCHES_MAX) {
       evict(nowNanos);
     }
-    // A watcher renews its watch. One that has lost its host never closes it.
+    // A watcher renews its watch, so an old one belongs to a watcher whose host is gone.
     DeadlineQueue.Timer expiry =
         core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
     accepted.put(stream, new Accepted(ping.sourceNode(), expiry));

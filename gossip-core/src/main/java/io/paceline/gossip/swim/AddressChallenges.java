@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>memberlist accepts a new address immediately after a leave, so a forged leave and a forged
  * alive message can move a healthy member to any address. After a failure it rejects a new address
- * for a fixed time. For an alive member it always does, which locks out a process that restarted
- * elsewhere. Here a new address is accepted only if the old one does not ack.
+ * for a fixed time. For an alive member it always rejects one, which locks out a process that
+ * restarted elsewhere. Here a new address is accepted only if the old one does not ack.
  */
 final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
@@ -26,9 +26,9 @@ final class AddressChallenges {
   @FunctionalInterface
   interface Outcome {
     /**
-     * The ping is over.
+     * Called when the ping has ended.
      *
-     * @param ack null if none came in time
+     * @param ack the ack, or null if none arrived in time
      */
     void accept(long nowNanos, @Nullable Ack ack);
   }

@@ -10,8 +10,8 @@ import java.util.List;
  */
 public interface AdmissionPolicy {
   /**
-   * Whether only messages that were encrypted with a key of the cluster get in. If not, new names
-   * are pinged at a limited rate; see {@link UnverifiedMembers}.
+   * Returns whether only messages encrypted with a key of the cluster are accepted. If not, new
+   * names are pinged at a limited rate; see {@link UnverifiedMembers}.
    */
   boolean isAuthenticated();
 

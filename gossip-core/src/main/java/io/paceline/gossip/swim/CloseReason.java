@@ -4,10 +4,10 @@ package io.paceline.gossip.swim;
 public enum CloseReason {
   /** The host has responded that no process listens on the port. */
   REFUSED("connection refused"),
-  /** No connection came about for another reason, such as a missing route or no response. */
+  /** The connection failed for another reason, such as a missing route or no response. */
   CONNECT_FAILED("connection failed"),
   CLOSED_BY_PEER("closed by the peer"),
-  /** It took longer than the profile's stream timeout. */
+  /** The stream took longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),
   MALFORMED("unreadable response; check that both members have the same key"),
   IO_ERROR("connection broke");
@@ -23,7 +23,7 @@ public enum CloseReason {
     return this == REFUSED || this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
   }
 
-  /** A human-readable description. */
+  /** Returns a human-readable description. */
   public String text() {
     return text;
   }

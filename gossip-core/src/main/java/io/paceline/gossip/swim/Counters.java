@@ -25,7 +25,7 @@ public final class Counters<E extends Enum<E>> {
     return counts[kind.ordinal()];
   }
 
-  /** A copy of all numbers, in the order of the constants. */
+  /** Returns a copy of all counts, in the order of the constants. */
   public Map<E, Long> snapshot() {
     Map<E, Long> all = new EnumMap<>(kinds);
     for (E kind : kinds.getEnumConstants()) {

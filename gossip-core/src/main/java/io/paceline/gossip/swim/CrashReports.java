@@ -16,29 +16,42 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides that a member has crashed, within milliseconds (rule S1). That needs two things:
+ * Decides that a member has crashed, within milliseconds (rule S1). That requires two pieces of
+ * evidence:
  *
  * <ol>
  *   <li>Two watchers report that their {@linkplain CrashWatches watch} broke, and that their pings
  *       then failed. One is enough if the member has no other peer.
- *   <li>The local member's own pings fail too. Reports are not signed, so one peer can write both.
+ *   <li>The local member's own pings fail too. Reports are not signed, so a single peer could forge
+ *       both.
  * </ol>
  *
  * <p>A report has no effect, and is not forwarded, before the local check has failed. It then
- * counts as an ordinary suspicion, which is all that Serf members get. Only its timer declares
- * death.
+ * counts as an ordinary suspicion, which is all that Serf members get. The member is declared dead
+ * only when that suspicion times out.
  */
 final class CrashReports {
-  /** Each member forwards once, so one in e^16 is missed. It is left with the suspicion. */
+  /**
+   * How many peers a report is forwarded to. Each member forwards it once, so it misses one member
+   * in e^16, which then has only the ordinary suspicion.
+   */
   private static final int FANOUT = 16;
 
-  /** A check pings once in each step. A step is this part of the probe timeout: 10 ms on a LAN. */
+  /**
+   * How many steps fit into the probe timeout. A check pings once per step: every 10 ms on a LAN.
+   */
   private static final int STEPS_PER_PROBE_TIMEOUT = 50;
 
-  /** A firewall can refuse TCP for a live process, whose ack over UDP takes a little longer. */
+  /**
+   * The steps to wait after a refused connection. A firewall can refuse TCP for a live process,
+   * whose ack over UDP takes a little longer.
+   */
   private static final int STEPS_IF_REFUSED = 2;
 
-  /** The address of a container may vanish with its process, and then nothing is refused. */
+  /**
+   * The steps to wait without any response. A container's address may vanish with its process, and
+   * then no connection is refused.
+   */
   private static final int STEPS_IF_SILENT = 5;
 
   private final SwimCore core;
@@ -60,7 +73,10 @@ final class CrashReports {
 
   // ---- inputs ----
 
-  /** The back-off of the watch limits how often this happens. */
+  /**
+   * Starts a check after a local watch has broken. The watch's backoff limits how often that
+   * happens.
+   */
   void onWatchBroken(String name, long nowNanos) {
     SwimMember member = core.table.get(name);
     if (member != null && isCandidate(member)) {
@@ -68,7 +84,10 @@ final class CrashReports {
     }
   }
 
-  /** A report about another incarnation, or about a member without watches, is only a suspicion. */
+  /**
+   * Handles a crash report. If it concerns another incarnation, or a member without watches, it
+   * counts only as a suspicion.
+   */
   void onReport(long nowNanos, PeerAddress from, Suspect report) {
     SwimMember member = core.table.get(report.node());
     if (member == null || member.incarnation() != report.incarnation() || !isCandidate(member)) {
@@ -79,7 +98,7 @@ final class CrashReports {
     }
   }
 
-  /** Evidence is bound to an incarnation at an address, and ends with them. */
+  /** Drops the evidence about a member whose incarnation or address has changed. */
   void onMember(SwimMember member) {
     Check check = checks.get(member.name());
     if (check != null && !check.isAbout(member)) {
@@ -118,7 +137,10 @@ final class CrashReports {
     return check;
   }
 
-  /** At least two round trips, and longer while the local member is slow itself (Lifeguard). */
+  /**
+   * Returns the length of a step: at least two round trips, and longer while the local member is
+   * slow itself (Lifeguard).
+   */
   private long stepNanos() {
     return core.health.scale(Math.max(stepNanosMin(), 2 * core.roundTrips.medianNanos()));
   }
@@ -128,8 +150,9 @@ final class CrashReports {
   }
 
   /**
-   * Long round trips may be those of processes that were starting, the local one included. A JVM
-   * can take 100 ms for its first acks. Only new samples tell that from a slow network.
+   * Measures the round trips again if they are long. They may date from processes that were
+   * starting, including the local one: a JVM can take 100 ms for its first acks. Only new samples
+   * distinguish that from a slow network.
    */
   private void confirmLongRoundTrips(long nowNanos, String checked) {
     if (2 * core.roundTrips.medianNanos() > stepNanosMin()) {
@@ -158,7 +181,10 @@ final class CrashReports {
           && latest.address().equals(member.address());
     }
 
-    /** Only an ack counts, not a connection: the listener of a dying process still accepts. */
+    /**
+     * Starts the pings. Only an ack counts as a sign of life, because the listening socket of a
+     * dying process still accepts connections.
+     */
     void begin(long nowNanos) {
       ping.whenAcked((now, from, ack) -> onAck());
       ping.whenStreamEnded(now -> refused = true);
@@ -166,7 +192,10 @@ final class CrashReports {
       step(nowNanos);
     }
 
-    /** Each step starts when the last one ends, so a pause of this process uses up only one. */
+    /**
+     * Runs a step. Each step starts when the previous one ends, so a pause of this process uses up
+     * only one.
+     */
     private void step(long nowNanos) {
       if (steps++ < (refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT)) {
         ping.sendUdp();
@@ -212,7 +241,7 @@ final class CrashReports {
       }
     }
 
-    /** The pings have failed, and these reports have not had their effect yet. */
+    /** Applies the reports of the given watchers, now that the local pings have failed. */
     private void conclude(long nowNanos, List<String> newWatchers) {
       for (String watcher : newWatchers) {
         membership.onSuspect(
@@ -232,7 +261,10 @@ final class CrashReports {
       }
     }
 
-    /** The other watchers always get the reports, so that two meet. The member can refute them. */
+    /**
+     * Forwards the reports. The other watchers always get them, so that two reports meet in one
+     * place. The member gets them too, so that it can refute.
+     */
     private void send(List<String> otherWatchers) {
       Set<String> receivers = new LinkedHashSet<>(otherWatchers);
       receivers.addAll(ring.get().random(core.random, FANOUT));

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrashWatches {
   /**
-   * The longest life of a watch. A NAT may forget an idle connection without telling either side,
-   * Azure's after four minutes.
+   * The maximum lifetime of a watch. A NAT may forget an idle connection without telling either
+   * side; Azure's does so after four minutes.
    */
   static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(210);
 
   private static final long RENEWAL_JITTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** A watch that lasted this long starts the back-off again. */
+  /** A watch that has lasted this long resets the backoff. */
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final SwimCore core;
@@ -37,7 +37,8 @@ final class CrashWatches {
   private boolean changed;
 
   /**
-   * @param onBroken gets the member whose watch has ended after its ack, and the time
+   * Creates the watches. {@code onBroken} receives each member whose established watch has ended,
+   * and the time.
    */
   CrashWatches(SwimCore core, PendingPings pings, ObjLongConsumer<String> onBroken) {
     this.core = core;
@@ -53,7 +54,9 @@ final class CrashWatches {
     ring = members;
   }
 
-  /** A crashed member leaves the ring at once, so that its successors get a new watcher. */
+  /**
+   * Updates the ring. A crashed member leaves it at once, so that its successors get a new watcher.
+   */
   void onMember(SwimMember member) {
     boolean takesPart =
         member.state().isUp() && !member.crashed() && core.delegate.supportsWatches(member);
@@ -61,7 +64,10 @@ final class CrashWatches {
     changed = true;
   }
 
-  /** Opens and closes watches to match the ring; once per input, which may add many members. */
+  /**
+   * Opens and closes watches to match the ring. It runs once per input, because one input may add
+   * many members.
+   */
   void reconcile(long nowNanos) {
     if (!changed) {
       return;
@@ -81,7 +87,10 @@ final class CrashWatches {
     }
   }
 
-  /** Connections from an address that this host has lost would never report their end. */
+  /**
+   * Reopens all watches. Connections from an address that this host has lost would never report
+   * their end.
+   */
   void onLocalMoved(long nowNanos) {
     watches.values().forEach(watch -> watch.onRenewal(nowNanos));
   }
@@ -147,7 +156,10 @@ final class CrashWatches {
       open(nowNanos);
     }
 
-    /** A connection that was never acked is no evidence: a firewall may refuse it. */
+    /**
+     * Handles the end of a connection. One that was never acked is not evidence of a crash, because
+     * a firewall may have refused it.
+     */
     private void onEnded(long nowNanos, PendingPing opened) {
       Long sinceNanos = ackedNanos;
       if (sinceNanos != null && nowNanos - sinceNanos >= STABLE_NANOS) {

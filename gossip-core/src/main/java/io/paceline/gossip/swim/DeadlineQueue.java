@@ -27,7 +27,7 @@ public final class DeadlineQueue {
       this.action = action;
     }
 
-    /** Makes the timer do nothing; harmless if it already ran. */
+    /** Cancels the timer. It does nothing if the timer has already run. */
     public void cancel() {
       if (action != null) {
         action = null;
@@ -35,7 +35,7 @@ public final class DeadlineQueue {
       }
     }
 
-    /** Whether it neither ran nor was cancelled. */
+    /** Returns whether the timer has neither run nor been cancelled. */
     public boolean isPending() {
       return action != null;
     }
@@ -56,7 +56,7 @@ public final class DeadlineQueue {
 
   private int size;
 
-  /** Cached, because it is read after every input of the engine. */
+  /** The earliest deadline. It is cached, because it is read after every input of the engine. */
   private long next = NONE;
 
   public Timer at(long atNanos, Action action) {
@@ -73,7 +73,10 @@ public final class DeadlineQueue {
     return timer;
   }
 
-  /** Where a new timer goes: after all that are due later, before those of the same time. */
+  /**
+   * Returns the index for a new timer: after all that are due later, and before those with the same
+   * time.
+   */
   private int indexOf(long atNanos) {
     int low = 0;
     int high = size;
@@ -98,7 +101,7 @@ public final class DeadlineQueue {
     resize(size - 1);
   }
 
-  /** Moves everything from an index on. */
+  /** Shifts all timers from the given index onward. */
   private void move(int from, int to) {
     System.arraycopy(timers, from, timers, to, size - from);
     System.arraycopy(times, from, times, to, size - from);
@@ -109,12 +112,14 @@ public final class DeadlineQueue {
     next = newSize == 0 ? NONE : times[newSize - 1];
   }
 
-  /** When the next timer is due, or {@link #NONE}. */
+  /** Returns when the next timer is due, or {@link #NONE}. */
   public long next() {
     return next;
   }
 
-  /** Runs every timer that is due, in order; those that are set meanwhile and due run as well. */
+  /**
+   * Runs every timer that is due, in order. This includes due timers that are set during the call.
+   */
   public void run(long nowNanos) {
     while (size > 0 && next - nowNanos <= 0) {
       Timer due = timers[size - 1];

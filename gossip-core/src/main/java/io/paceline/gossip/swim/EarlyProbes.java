@@ -25,7 +25,7 @@ final class EarlyProbes {
     this.core = core;
   }
 
-  /** A peer began to suspect a member; we have not probed it since. */
+  /** Records that a peer has begun to suspect a member. */
   void onSuspected(String member) {
     int n = core.clusterSize();
     int confirmations = SwimMath.confirmationsExpected(core.config.suspicion().multiplier(), n);
@@ -36,13 +36,13 @@ final class EarlyProbes {
     }
   }
 
-  /** The layer above asked for a probe of a member while another round was running. */
+  /** Records that the layer above has asked for a probe while another round was running. */
   void onRequested(String member) {
     wanted = member;
     requested = true;
   }
 
-  /** The member to probe now; null if a regular probe is due. */
+  /** Returns the member to probe now, or null if a regular probe is due. */
   @Nullable SwimMember take() {
     String name = wanted;
     if (name == null || justTaken) {

@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks members for their incarnation, where claims about them cannot be ordered (rule M16).
+ * Asks members for their incarnation, when claims about them cannot be ordered (rule M16).
  *
  * <p>Only forged claims push an incarnation into the upper half of its range. At the end of the
- * range, a member starts again from 1. A claim from the other half than the known incarnation may
- * thus be newer or older, and only a packet from the member itself decides. The question is a stale
- * suspicion, to which a Paceline member replies with its alive message.
+ * range, a member starts again from 1. If a claim and the known incarnation are in different
+ * halves, the claim may therefore be newer or older, and only a packet from the member itself can
+ * decide. To get one, this class sends the member a stale suspicion, to which a Paceline member
+ * replies with its alive message.
  */
 final class IncarnationChecks {
-  /** All peers may ask at once, and a member replies to 128 of them per second. */
+  /**
+   * The limit on attempts. It is high because all peers may ask at once, and a member replies to
+   * only 128 of them per second.
+   */
   private static final int ATTEMPTS_MAX = 60;
 
   private final SwimCore core;
@@ -40,7 +44,7 @@ final class IncarnationChecks {
     return isFirst;
   }
 
-  /** An alive message has come from the member itself. */
+  /** Records that an alive message has come from the member itself. */
   void onReply(String member) {
     attempts.replace(member, 0);
   }

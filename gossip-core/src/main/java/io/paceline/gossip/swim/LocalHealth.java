@@ -27,12 +27,12 @@ final class LocalHealth {
     messages++;
   }
 
-  /** The target of a probe has acked, or a peer has sent a nack. */
+  /** Records that the target of a probe has acked, or that a peer has sent a nack. */
   void onProbeAnswered() {
     cutOff = false;
   }
 
-  /** Neither the target of a probe nor any other peer responded in time. */
+  /** Records that neither the target of a probe nor any other peer has responded in time. */
   void onProbeUnanswered(boolean nackWasDue) {
     cutOff = true;
     unansweredProbes += nackWasDue ? 1 : 0;
@@ -57,7 +57,7 @@ final class LocalHealth {
     return () -> messages > messagesBefore && (wasCutOff || unansweredProbes > unansweredBefore);
   }
 
-  /** 0 is healthy. */
+  /** Returns the score, where 0 means healthy. */
   int score() {
     return score;
   }

@@ -20,9 +20,7 @@ final class LocalMember {
   private long startNanos;
   private BroadcastQueue.@Nullable Broadcast leaveBroadcast;
 
-  /**
-   * @param address the one to advertise first
-   */
+  /** Creates the local member, which initially advertises the given address. */
   LocalMember(SwimCore core, Dissemination gossip, PeerAddress address) {
     this.core = core;
     this.gossip = gossip;
@@ -47,7 +45,7 @@ final class LocalMember {
     return local;
   }
 
-  /** Broadcasts new meta. */
+  /** Broadcasts new encoded tags. */
   void updateMeta(long nowNanos, Bytes meta) {
     SwimMember before = member();
     SwimMember local = claimed(before, nextIncarnation(0), meta);
@@ -56,14 +54,17 @@ final class LocalMember {
     core.delegate.onUpdated(nowNanos, before, local);
   }
 
-  /** How long this process has been a member, if only of a cluster of one; at least 1. */
+  /**
+   * Returns how long this process has been a member, even of a one-member cluster. The result is at
+   * least 1.
+   */
   long uptimeMillis(long nowNanos) {
     return Math.max(1, (nowNanos - startNanos) / 1_000_000);
   }
 
   /**
-   * Advertises another address from now on. Peers take it over as soon as the local member does not
-   * ack at the old one any more.
+   * Advertises another address from now on. Peers adopt it as soon as the local member no longer
+   * acks at the old address.
    */
   void moveTo(long nowNanos, PeerAddress address) {
     SwimMember before = member();
@@ -136,8 +137,9 @@ final class LocalMember {
   }
 
   /**
-   * The incarnation above the local one and a claimed one. If none is left, it is one in the lower
-   * half, which peers accept from this member itself: see {@link IncarnationChecks}.
+   * Returns an incarnation above both the local one and the claimed one. If the range is exhausted,
+   * it returns one in the lower half, which peers accept only from this member itself; see {@link
+   * IncarnationChecks}.
    */
   private long nextIncarnation(long claimed) {
     long own = member().incarnation();

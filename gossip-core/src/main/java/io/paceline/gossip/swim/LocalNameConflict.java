@@ -14,27 +14,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which process keeps the local member's name if another one has it, too. Serf: the name
- * conflict vote. Between two Paceline members, a name in another case is the same name.
+ * Decides which process keeps the local member's name if another process claims it too (Serf: the
+ * name conflict vote). Between two Paceline members, names are compared case-insensitively. The
+ * decision takes up to three steps:
  *
  * <ol>
- *   <li>The other process is pinged. If it does not ack, it is an earlier run of this one, and a
- *       higher incarnation overrides what the members still know of it.
- *   <li>A few members show which address they have for the name. They are asked by an empty
- *       push/pull: unlike Serf's query, each kind of member answers that, also to a process that is
- *       no member itself, as the one that must exit usually is. The process at the address that all
- *       of them have keeps the name.
- *   <li>If they differ, or there are none, the process that was started first keeps it. An ack
- *       tells how long the other one has been running.
+ *   <li>The other process is pinged. If it does not ack, it was an earlier run of this process, and
+ *       a higher incarnation overrides what the members still know of it.
+ *   <li>A few members are asked which address they have for the name. If they all agree, the
+ *       process at that address keeps the name. The question is an empty push/pull instead of
+ *       Serf's query, because every kind of member responds to that, even if the sender is not a
+ *       member. The losing process usually is not.
+ *   <li>If the members disagree, or there are none, the process that started first keeps the name.
+ *       An ack tells how long the other process has been running.
  * </ol>
  *
- * <p>Both processes decide on their own, from different answers. Where the members differ, each
- * could find that it has lost. So the one with the lower address does not give up at once: it waits
- * and pings the other one again. If each finds that it has won, the next alive message starts
- * another round.
+ * <p>The two processes decide independently, from different responses. If the members disagree,
+ * each process could conclude that it has lost. So the one with the lower address does not give up
+ * at once, but waits and pings the other one again. If each concludes that it has won, the next
+ * alive message starts another round.
  *
- * <p>A serf agent exits if no member answers its own vote. So the local member keeps its name
- * against one if there is no other member.
+ * <p>A Serf agent exits if no member responds to its own vote. So if there is no other member, the
+ * local member keeps its name against a Serf agent.
  */
 final class LocalNameConflict {
   static final int MEMBERS_ASKED_MAX = 5;
@@ -42,7 +43,7 @@ final class LocalNameConflict {
   /** Members that have not responded within this time count as knowing no address. */
   private static final long ANSWERS_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** Between two rounds: a non-member must not make this node open many streams. */
+  /** The pause between two rounds, so that a non-member cannot make this node open many streams. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final long SECOND_PING_NANOS = Duration.ofSeconds(3).toNanos();
@@ -66,7 +67,7 @@ final class LocalNameConflict {
     void inspect(PeerAddress address, ObjLongConsumer<List<PushPullNode>> shown);
   }
 
-  /** The members' answers to one question. */
+  /** The members' responses in one vote. */
   private static final class Round {
     final String otherName;
     final PeerAddress other;
@@ -77,8 +78,10 @@ final class LocalNameConflict {
     boolean decided;
 
     /**
-     * @param claim of the other process
-     * @param first whether the local one was started first
+     * Starts a vote.
+     *
+     * @param claim the alive message of the other process
+     * @param first whether the local process started first
      */
     Round(Alive claim, boolean first) {
       this.otherName = claim.node();
@@ -90,7 +93,9 @@ final class LocalNameConflict {
       return isUndecided() ? first : forUs > 0;
     }
 
-    /** Whether the members that answered differ, or none knows either process. */
+    /**
+     * Returns whether the members that responded disagree, or none of them knows either process.
+     */
     private boolean isUndecided() {
       return (forUs > 0) == (forOther > 0);
     }
@@ -104,7 +109,7 @@ final class LocalNameConflict {
     this.inspector = inspector;
   }
 
-  /** An alive message places the local member's name at another address. */
+  /** Handles an alive message that places the local member's name at another address. */
   void onClaim(long nowNanos, Alive claim) {
     boolean paused = pause != null && pause.isPending();
     if (round == null && !paused && !local.isLeaving()) {
@@ -151,7 +156,7 @@ final class LocalNameConflict {
   }
 
   private boolean isFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
-    if (uptimeMillis == 0) { // not Paceline's: see above
+    if (uptimeMillis == 0) { // the other process is a Serf agent; see the class comment
       return true;
     }
     long lead = local.uptimeMillis(nowNanos) - uptimeMillis;
@@ -184,7 +189,7 @@ final class LocalNameConflict {
 
   private void decide(long nowNanos, Round asked) {
     if (asked.decided) {
-      return; // by the last answer, before its time was over
+      return; // already decided by the last response, before the timeout
     }
     asked.decided = true;
     if (asked.isWon()) {
@@ -230,7 +235,7 @@ final class LocalNameConflict {
     }
   }
 
-  /** {@link #round} stays, so that later claims are ignored. */
+  /** Gives up the name. {@link #round} stays set, so that later claims are ignored. */
   private void giveUp(long nowNanos, Round asked) {
     core.delegate.onNameLost(nowNanos, asked.other);
   }

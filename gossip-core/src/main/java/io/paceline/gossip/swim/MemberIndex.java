@@ -22,7 +22,7 @@ public final class MemberIndex {
   final SortedTree<String, Slot> byName;
   final SortedTree<PeerAddress, Slot> byAddress;
 
-  /** Only the names with an upper-case letter, by {@link #spellingKey}. */
+  /** The names that contain an upper-case letter, by {@link #spellingKey}. */
   private final SortedTree<String, String> spellings;
 
   private MemberIndex(
@@ -34,7 +34,7 @@ public final class MemberIndex {
     this.byAddress = byAddress;
   }
 
-  /** An index of alive members with different names. */
+  /** Creates an index of alive members, whose names must differ. */
   public static MemberIndex of(List<SwimMember> members) {
     MemberIndex index = EMPTY;
     for (SwimMember member : members) {
@@ -67,7 +67,7 @@ public final class MemberIndex {
         byName.without(name), addressesWithout(slot), spellings.without(spellingKey(name)));
   }
 
-  /** The members whose names differ from this one, but only in case. */
+  /** Returns the members whose names differ from this one only in case. */
   List<SwimMember> namesakes(String name) {
     String lower = Names.lowerCase(name);
     if (spellings.size() == 0 && lower.equals(name)) {
@@ -84,7 +84,7 @@ public final class MemberIndex {
     return Names.lowerCase(name) + '\0' + name;
   }
 
-  /** Another member may have taken the address over. */
+  /** Returns the addresses without this member's, unless another member has taken that over. */
   private SortedTree<PeerAddress, Slot> addressesWithout(Slot slot) {
     Slot owner = byAddress.get(slot.member.address());
     boolean owns = owner != null && owner.number == slot.number;

@@ -5,7 +5,10 @@ import io.paceline.memory.HeapSize;
 
 /** Estimates the heap that a member takes in all layers, before its tags are decoded. */
 public final class MemberSize {
-  /** Measured with 10,000 members that share their tags; see docs/explanation/scale.md. */
+  /**
+   * The fixed heap cost of a member, measured with 10,000 members that share their tags. See
+   * docs/explanation/scale.md.
+   */
   private static final int MEMBER = 700;
 
   private static final int FIXMAP = 0x80;
@@ -22,7 +25,10 @@ public final class MemberSize {
     return of(member.name(), member.meta());
   }
 
-  /** Serf's tags are a marker byte and a msgpack map. Only a small map's size is read. */
+  /**
+   * Returns the number of tags. Serf encodes them as a marker byte and a msgpack map; only a small
+   * map's size is read.
+   */
   private static int tags(Bytes meta) {
     boolean small = meta.size() > 1 && (meta.at(1) & ~FIXMAP_ENTRIES) == FIXMAP;
     if (small) {

@@ -2,11 +2,11 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message;
 
-/** Tells the engine how large messages are on the wire, which it does not otherwise know. */
+/** Tells the engine how large its messages are on the wire. */
 public interface MessageSizer {
-  /** Bytes of the message with its type byte, before compression and encryption. */
+  /** Returns the size of the message including its type byte, before compression and encryption. */
   int bytes(Message message);
 
-  /** Bytes that a datagram may carry after label and encryption have taken theirs. */
+  /** Returns how many bytes a datagram can carry, after the overhead of label and encryption. */
   int packetBytesMax();
 }

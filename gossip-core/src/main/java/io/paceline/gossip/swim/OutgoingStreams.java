@@ -30,14 +30,14 @@ final class OutgoingStreams {
   }
 
   /**
-   * A stream ended that the engine did not close: returns its destination, or null if a peer opened
-   * it.
+   * Records the end of a stream that the engine did not close. Returns its destination, or null if
+   * a peer opened it.
    */
   @Nullable PeerAddress ended(StreamId stream) {
     return open.remove(stream);
   }
 
-  /** How many are open to a peer. */
+  /** Returns the number of open streams to a peer. */
   int countTo(PeerAddress peer) {
     return Collections.frequency(open.values(), peer);
   }

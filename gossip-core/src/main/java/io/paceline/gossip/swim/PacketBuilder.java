@@ -25,9 +25,9 @@ public final class PacketBuilder {
   private @Nullable Message unsized;
 
   /**
-   * An empty packet.
+   * Creates an empty packet.
    *
-   * @param member the receiver, null if it is no known member
+   * @param member the receiver, or null if it is not a known member
    */
   public PacketBuilder(@Nullable SwimMember member, PeerAddress to, MessageSizer sizer) {
     this.member = member;
@@ -36,7 +36,7 @@ public final class PacketBuilder {
     this.remaining = sizer.packetBytesMax() - COMPOUND_BYTES;
   }
 
-  /** The member that the packet goes to, where it is known. */
+  /** Returns the member that the packet goes to, or null if it is not a known member. */
   public @Nullable SwimMember member() {
     return member;
   }
@@ -50,7 +50,7 @@ public final class PacketBuilder {
     unsized = message;
   }
 
-  /** The size of the largest message that still fits. */
+  /** Returns the size of the largest message that still fits. */
   public int remaining() {
     if (unsized != null) {
       remaining -= sizer.bytes(unsized) + PART_BYTES;
@@ -79,7 +79,7 @@ public final class PacketBuilder {
     return to;
   }
 
-  /** The messages added so far. */
+  /** Returns the messages added so far. */
   public List<Message> parts() {
     return parts;
   }

@@ -10,16 +10,16 @@ import java.util.function.LongConsumer;
 
 /**
  * Finds out whether UDP or TCP is blocked between the local member and a peer. A firewall that
- * drops one of them does not make the peer fail, since a probe tries both, but what goes by that
- * protocol would be lost. memberlist only logs that case.
+ * drops one of them does not make the peer fail, since a probe tries both, but messages over the
+ * blocked protocol would be lost. memberlist only logs that case.
  *
- * <p>Nothing is sent as long as nothing is wrong. A peer is checked after a probe without a direct
- * ack, after a stream that failed, and when it pings over TCP, because then it got no ack from
- * here. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check
- * in a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
+ * <p>No checks are sent while everything works. A peer is checked after a probe without a direct
+ * ack, after a stream that failed, and when it pings over TCP, which shows that it got no ack over
+ * UDP. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check in
+ * a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
  * after the wait for TCP, because the peer may have stopped meanwhile. A blocked peer is checked
- * again about once per push/pull interval while it gets messages. A firewall usually concerns all
- * peers, so each blocked peer triggers checks of others.
+ * again about once per push/pull interval while messages are sent to it. A firewall usually
+ * concerns all peers, so each blocked peer triggers checks of others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -61,7 +61,9 @@ final class PeerPaths {
   /** How often the local address has changed. Checks and timers from before then have no effect. */
   private int moves;
 
-  /** Peers that are being checked, or were a moment ago, or are blocked: members that are up. */
+  /**
+   * The alive or suspect peers that are being checked, were checked a moment ago, or are blocked.
+   */
   private final Set<PeerAddress> known = new HashSet<>(); // its order has no effect
 
   PeerPaths(SwimCore core, PendingPings pings, TcpFallbackOutbox fallback) {
@@ -77,7 +79,9 @@ final class PeerPaths {
     }
   }
 
-  /** Acks by UDP went to the address that was lost, which looks like a firewall. */
+  /**
+   * Discards all checks. Acks over UDP went to the lost address, which would look like a firewall.
+   */
   void onLocalMoved() {
     moves++;
     known.forEach(fallback::unblock);
@@ -146,7 +150,7 @@ final class PeerPaths {
     }
   }
 
-  /** The peer may just be starting, so another stream is opened. */
+  /** Opens another stream after one has ended, because the peer may just be starting. */
   private void onStreamEnded(long nowNanos, Check check) {
     if (!check.tcpAcked) {
       long waitNanos = core.config.probe().interval().toNanos();
@@ -195,7 +199,8 @@ final class PeerPaths {
   }
 
   /**
-   * Most paths of a large cluster are idle. Checking them all would cost n connections (rule M14).
+   * Checks a blocked peer again if it has had traffic, and otherwise only at random. Most paths of
+   * a large cluster are idle, and checking them all would cost n connections (rule M14).
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer) || core.drawsContact()) {

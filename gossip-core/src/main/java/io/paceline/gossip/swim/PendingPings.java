@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of all pings that await an ack (memberlist: ackHandlers). It numbers them, and hands
- * each ack, nack and ended stream to the ping that it belongs to. The senders of pings bound their
- * number.
+ * each ack, nack and ended stream to the ping that it belongs to. Each user of this table limits
+ * its own number of pings.
  */
 final class PendingPings {
   /** Receives the acks of one ping. */
   @FunctionalInterface
   interface AckHandler {
     /**
-     * An ack arrived.
+     * Handles an ack.
      *
      * @param from the target, or a member that forwards its ack; null if it came over TCP
      */
@@ -44,30 +44,33 @@ final class PendingPings {
     this.streams = streams;
   }
 
-  /** A ping that a process of this name acks. Nothing is sent yet. */
+  /** Adds a ping that only a process with this name acks. Nothing is sent yet. */
   PendingPing add(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, null, Purpose.OTHER);
   }
 
   /**
-   * A ping that the process acks only if it also advertises this address. It does not count as
-   * contact there (rule M3).
+   * Adds a ping that the process acks only if it also advertises this address. It does not count as
+   * contact with the sender (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address, Purpose.OTHER);
   }
 
-  /** The same with a random number, so that only its receiver can ack it. */
+  /**
+   * Adds a ping like {@link #addForAddress}, but with a random sequence number, so that only its
+   * receiver can ack it.
+   */
   PendingPing addUnguessable(String name, PeerAddress address) {
     return put(freeSeqNo(true), name, address, address, Purpose.OTHER);
   }
 
-  /** An unguessable ping whose stream becomes a watch. */
+  /** Adds an unguessable ping whose stream becomes a watch. */
   PendingPing addWatch(String name, PeerAddress address) {
     return put(freeSeqNo(true), name, address, address, Purpose.WATCH);
   }
 
-  /** An unguessable ping to a member that has probably crashed. */
+  /** Adds an unguessable ping to a member that has probably crashed. */
   PendingPing addCrashCheck(String name, PeerAddress address) {
     return put(freeSeqNo(true), name, address, address, Purpose.CRASH_CHECK);
   }
@@ -78,7 +81,10 @@ final class PendingPings {
     return ping != null && ping.purpose != Purpose.OTHER;
   }
 
-  /** Unsigned 32 bits. Never 0, which is what an ack without a number is read as. */
+  /**
+   * Returns an unused, unsigned 32-bit sequence number. It is never 0, which is how an ack without
+   * a number is decoded.
+   */
   private long freeSeqNo(boolean random) {
     long seqNo;
     do {
@@ -104,7 +110,7 @@ final class PendingPings {
     }
   }
 
-  /** It counts only on the stream that carried the ping. */
+  /** Handles an ack over TCP, which counts only on the stream that carried the ping. */
   void onTcpAck(long nowNanos, StreamId stream, Ack ack) {
     PendingPing ping = byStream.get(stream);
     if (ping != null && ping.message.seqNo() == ack.seqNo()) {
@@ -152,7 +158,7 @@ final class PendingPings {
       return message;
     }
 
-    /** The request to a peer to send this ping in place of the local member. */
+    /** Returns the request that asks a peer to send this ping on behalf of the local member. */
     IndirectPing indirect(boolean nack) {
       return new IndirectPing(
           message.seqNo(), to, message.node(), nack, core.localName, core.localAddress());
@@ -176,12 +182,12 @@ final class PendingPings {
       timer = core.timers.at(atNanos, action);
     }
 
-    /** Without broadcasts: a member of another cluster may have the address. */
+    /** Sends the ping over UDP without broadcasts, because another cluster may own the address. */
     void sendUdp() {
       core.out.packet(to, List.of(message), false);
     }
 
-    /** Does nothing while a stream is open, or after the end. */
+    /** Sends the ping over TCP, unless a stream is already open or the ping has ended. */
     void sendTcp() {
       if (stream == null && !ended) {
         stream = streams.open(to, message);

@@ -48,9 +48,10 @@ final class PingResponder {
   }
 
   /**
-   * A non-member gets a bare ack: its 50 bytes must not cause 1,400, nor use up the transmissions
-   * of broadcasts. The source that a ping names proves nothing, so the ack carries broadcasts only
-   * if the datagram came from the member's address.
+   * Acks a ping. A non-member gets an ack without broadcasts: its 50 bytes must not trigger a
+   * response of 1,400 bytes, nor use up the transmissions of broadcasts. The source that a ping
+   * names proves nothing, so the ack carries broadcasts only if the datagram came from the member's
+   * address.
    */
   void onPing(long nowNanos, PeerAddress from, Ping ping) {
     if (!isForUs(ping)) {
@@ -58,8 +59,8 @@ final class PingResponder {
     }
     PeerAddress to = replyAddress(from, ping.source());
     boolean isItself = to.equals(from);
-    // A ping with a target is no probe, and may go to all members. None would then probe its
-    // sender.
+    // A ping with a target is not a probe, and may go to all members. If it counted as contact, no
+    // member would probe its sender.
     boolean postponesProbe =
         isItself && ping.target() == null && core.uses(Mechanism.LONGEST_SILENT_FIRST);
     SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
@@ -73,21 +74,25 @@ final class PingResponder {
     } else {
       core.out.packet(to, List.of(ack), false);
     }
-    // It may not be reachable at the address that it advertises. If it is, a replay gets no ack.
+    // The sender may be unreachable at the address that it advertises. If it is an alive member, a
+    // replayed ping from elsewhere gets no ack.
     if (!isItself
         && !(core.admission.isAuthenticated()
             && member != null
             && member.state() == SwimState.ALIVE)) {
       core.out.packet(from, List.of(withoutPayload(ack)), false);
     }
-    // Most pings come from alive members: they cost no look-up by name.
+    // Most pings come from alive members, and need no lookup by name.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
       core.table.reclaimAddress(ping.sourceNode(), from);
       onUnknownPinger(nowNanos, from, ping);
     }
   }
 
-  /** The ping itself is not trusted. A sender that is dead or left is told so, and can refute. */
+  /**
+   * Handles a ping from a member that is not known to be alive. The ping itself is not trusted. If
+   * the sender is considered dead or left, it gets that message, so that it can refute.
+   */
   private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
     String name = ping.sourceNode();
     if (ping.node().isEmpty()
@@ -103,7 +108,7 @@ final class PingResponder {
     earlyPushPulls.onUnknownPinger(nowNanos, name);
   }
 
-  /** A ping on a stream that a peer opened. */
+  /** Acks a ping on a stream that a peer has opened. */
   void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (isForUs(ping)) {
       core.out.reply(
@@ -130,8 +135,8 @@ final class PingResponder {
   }
 
   /**
-   * Where a ping came from, if its sender advertises another IP address and is no alive member
-   * here; else null. A host with both families sends from an address of the receiver's family.
+   * Returns the source of a ping if its sender advertises another IP address and is not known to be
+   * alive, and otherwise null. A dual-stack host sends from an address of the receiver's family.
    */
   private @Nullable PeerAddress seenElsewhere(PeerAddress from, Ping ping) {
     if (!ping.advertisesOtherIp(from)) {
@@ -150,8 +155,9 @@ final class PingResponder {
   }
 
   /**
-   * Where an answer goes: to the source that the message names, if that is a member's address.
-   * Otherwise to the datagram's sender, so that a non-member cannot aim acks at a third party.
+   * Returns where to send a reply: to the source that the message names if that is a member's
+   * address, and otherwise to the datagram's sender. This keeps a non-member from directing acks at
+   * a third party.
    */
   private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
     if (source == null || source.equals(from) || core.table.at(source) == null) {
@@ -180,7 +186,7 @@ final class PingResponder {
   private record Task(
       IndirectPing request, PeerAddress requester, boolean amongMembers, PendingPing ping) {}
 
-  /** Carries out a request, if there is room. */
+  /** Sends a ping on behalf of a peer, unless a limit is reached. */
   void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
     PeerAddress requester = replyAddress(from, request.source());
     PeerAddress target = request.target().withDefaultPort(core.localAddress().port());

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * by the end of the period, the member becomes suspect.
  *
  * <p>One round runs at a time. Rounds take longer while local health is degraded. One missed tick
- * is made up for, because a failed round lasts until the next tick and would otherwise cost two.
+ * is made up for, because a failed round lasts until the next tick, and would otherwise cost two
+ * intervals.
  */
 final class ProbeCycle {
   private final SwimCore core;
@@ -80,7 +81,10 @@ final class ProbeCycle {
     }
   }
 
-  /** Once per round of probes, as memberlist does: a tick costs the same in any cluster. */
+  /**
+   * Purges dead members once per pass over all members, as memberlist does, so that the average
+   * tick costs the same in a cluster of any size.
+   */
   private void purgeIfDue(long nowNanos) {
     if (++ticksSincePurge >= core.clusterSize()) {
       membership.purge(nowNanos);
@@ -195,8 +199,8 @@ final class ProbeCycle {
   // ---- inputs ----
 
   /**
-   * The layer above has a reason to doubt a peer. An extra round starts at once, unless one is
-   * running: then the peer is the target of the next.
+   * Probes a peer that the layer above has reason to doubt. An extra round starts at once. If a
+   * round is running, the peer becomes the target of the next one.
    */
   void onRequest(long nowNanos, String name) {
     SwimMember target = core.table.get(name);
@@ -217,7 +221,8 @@ final class ProbeCycle {
   }
 
   /**
-   * An ack over UDP ends the round. After one over TCP it goes on, to find out whether UDP works.
+   * Handles an ack. One over UDP ends the round. After one over TCP, the round continues, to find
+   * out whether UDP works.
    */
   private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
     core.health.onProbeAnswered();
@@ -247,7 +252,7 @@ final class ProbeCycle {
     }
   }
 
-  /** One member being probed: from the direct ping to the first ack or to the round's end. */
+  /** One probe of a member, from the direct ping until the first ack or the end of the period. */
   private static final class Round {
     final PendingPing ping;
     final SwimMember target;
@@ -268,14 +273,14 @@ final class ProbeCycle {
     }
 
     /**
-     * The effect of a failed round on local health (Lifeguard). Missing nacks count against it. If
-     * no nack was expected, the failure itself does.
+     * Returns the effect of a failed round on local health (Lifeguard). Missing nacks count against
+     * it. If no nack was expected, the failure itself does.
      */
     int healthDelta() {
       return nacksExpected > 0 ? Math.max(0, nacksExpected - ping.nacks()) : 1;
     }
 
-    /** Which acks are missing, for the history of the suspicion. */
+    /** Returns a record of the missing acks, for the suspicion history. */
     SuspicionRecord failure(long nowNanos) {
       String detail =
           "no direct ack"

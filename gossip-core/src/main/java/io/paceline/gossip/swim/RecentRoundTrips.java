@@ -15,12 +15,18 @@ final class RecentRoundTrips {
 
   private long added = 1;
 
-  /** Until something is measured, the network counts as slow: a tenth of the probe timeout. */
+  /**
+   * Creates the samples. Until there is a measurement, the network counts as slow, with a round
+   * trip of a tenth of the probe timeout.
+   */
   RecentRoundTrips(Duration probeTimeout) {
     nanos[0] = probeTimeout.toNanos() / 10;
   }
 
-  /** Lowers the estimate, while it is among the samples, to a round trip that took at most this. */
+  /**
+   * Lowers the initial estimate to the given upper bound, if the estimate is still among the
+   * samples.
+   */
   void addUpperBound(long roundTripNanos) {
     if (added <= SAMPLES) {
       nanos[0] = Math.min(nanos[0], roundTripNanos);
@@ -31,14 +37,14 @@ final class RecentRoundTrips {
     nanos[(int) (added++ % SAMPLES)] = roundTripNanos;
   }
 
-  /** Takes the result of the {@link RoundTripSampler} in place of all samples. */
+  /** Replaces all samples with the result of the {@link RoundTripSampler}. */
   void replaceAll(long medianNanos) {
     for (int i = 0; i < SAMPLES; i++) {
       add(medianNanos);
     }
   }
 
-  /** The lower median. */
+  /** Returns the lower median. */
   long medianNanos() {
     long[] sorted = Arrays.copyOf(nanos, (int) Math.min(added, SAMPLES));
     Arrays.sort(sorted);

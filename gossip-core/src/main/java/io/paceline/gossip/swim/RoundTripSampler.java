@@ -7,11 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the median of the {@link RecentRoundTrips} again within one round trip, where the probes
- * would need nine intervals. Its pings are no probes: a missing ack has no effect.
+ * Measures the median of the {@link RecentRoundTrips} again. This takes one round trip, whereas the
+ * regular probes would need nine intervals. Its pings are not probes, so a missing ack has no
+ * effect.
  */
 final class RoundTripSampler {
-  /** The first round of a new process also measures its class loading, so one is not enough. */
+  /**
+   * The rate limit. One round is not enough, because a new process's first round also measures its
+   * class loading.
+   */
   private static final int ROUNDS_PER_SECOND = 4;
 
   private final SwimCore core;
@@ -64,7 +68,10 @@ final class RoundTripSampler {
       ping.sendUdp();
     }
 
-    /** Earlier acks must not count: a few near peers would make a slow network look fast. */
+    /**
+     * Records an ack. Only the median one counts, because a few near peers would make a slow
+     * network look fast.
+     */
     private void onAck(long nowNanos, PendingPing ping) {
       ping.end();
       if (++acks == RecentRoundTrips.SAMPLES / 2 + 1) {

@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Why the last stream to each address failed, for a limited number of addresses. */
 final class StreamFailures {
-  /** More than the pings and push/pulls that can be under way at once. */
+  /**
+   * The size limit. It exceeds the number of pings and push/pulls that can be in progress at once.
+   */
   private static final int ADDRESSES_MAX = 512;
 
   private record Failure(CloseReason reason, long atNanos) {}
 
-  /** The oldest first. */
+  /** The latest failure at each address, oldest first. */
   private final Map<PeerAddress, Failure> latest = new LinkedHashMap<>();
 
   void add(long nowNanos, PeerAddress address, CloseReason reason) {

@@ -3,10 +3,10 @@ package io.paceline.gossip.swim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one stream between two peers for as long as it is open.
+ * Identifies a stream between two peers for as long as it is open.
  *
  * @param outgoing whether we opened it; the engine numbers those, the driver numbers incoming ones
- * @param number unique per direction within the life of an engine
+ * @param number unique per direction within the lifetime of an engine
  */
 public record StreamId(boolean outgoing, long number) {
   // Hand-written, because a record's generated methods are linked on first use. That adds 20 ms or

@@ -20,9 +20,7 @@ final class SuspicionHistory {
   private final Predicate<String> isUp;
   private final Map<String, Deque<SuspicionRecord>> byMember = new LinkedHashMap<>();
 
-  /**
-   * @param isUp whether the member of that name is alive or suspect
-   */
+  /** Creates a history. {@code isUp} tests whether the member with a name is alive or suspect. */
   SuspicionHistory(Predicate<String> isUp) {
     this.isUp = isUp;
   }
@@ -47,7 +45,7 @@ final class SuspicionHistory {
     }
   }
 
-  /** Oldest first; empty if the member has no history. */
+  /** Returns a member's history, oldest first. It is empty if the member was never suspected. */
   List<SuspicionRecord> of(String member) {
     Deque<SuspicionRecord> lines = byMember.get(member);
     return lines == null ? List.of() : List.copyOf(lines);

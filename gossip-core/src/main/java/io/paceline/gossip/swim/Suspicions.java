@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class Suspicions {
   static final int REMINDERS = 10;
 
-  /** A suspect gets time for this many, also after a late confirmation or a peer's verdict. */
+  /**
+   * The number of reminders that a suspect always gets time for, even after a late confirmation or
+   * a peer's verdict.
+   */
   private static final int REMINDERS_MIN = 5;
 
   /**
@@ -38,9 +41,7 @@ final class Suspicions {
   private final long reminderIntervalNanos;
   private final Map<String, Timer> running = new HashMap<>(); // looked up, never iterated
 
-  /**
-   * @param onExpired gets the suspect and the time
-   */
+  /** Creates the timers. {@code onExpired} receives the suspect and the time. */
   Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
     this.core = core;
     this.onExpired = onExpired;
@@ -111,8 +112,8 @@ final class Suspicions {
     }
 
     /**
-     * A peer has declared the suspect dead. If the suspect has had no time to refute this
-     * suspicion, it gets that time, and the timer expires after it.
+     * Handles a peer's verdict that the suspect is dead. If the suspect has had no time to refute
+     * this suspicion, it gets that time, and the timer expires after it.
      *
      * @return whether the verdict has to wait
      */
@@ -143,15 +144,16 @@ final class Suspicions {
       return first;
     }
 
-    /** The received and expected confirmations, as human-readable text. */
+    /** Returns the received and expected confirmations, as human-readable text. */
     String progress() {
       return "confirmation " + confirmations() + " of " + confirmationsExpected;
     }
 
     /**
-     * The refutation may be waiting in the input of a lagging member, or may have been lost in a
-     * cut that has just healed. So the suspicion starts over (rules M5 and M6). That ends at the
-     * latest when all peers are suspect, because then no nack is due.
+     * Expires the suspicion, unless it is unconfirmed and the local member has been lagging. The
+     * refutation may then be waiting in its input, or may have been lost in a partition that has
+     * just healed, so the suspicion starts over (rules M5 and M6). That ends at the latest when all
+     * peers are suspect, because then no nack is due.
      */
     private void onTimeout(long nowNanos) {
       boolean unconfirmed = !confirmedOnce && !declaredDead;
@@ -173,7 +175,10 @@ final class Suspicions {
       reminder = core.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
     }
 
-    /** Peers get the name of the first accuser: the local name would count as a confirmation. */
+    /**
+     * Resends the suspicion in the name of the first accuser. The local name would count as a
+     * confirmation.
+     */
     private void remind(SwimMember suspect) {
       Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
       List<SwimMember> asked =

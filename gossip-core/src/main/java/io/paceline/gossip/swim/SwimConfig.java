@@ -113,7 +113,10 @@ public record SwimConfig(
    *     rejected
    */
   public record Admission(int membersMax) {
-    /** Twice the largest measured cluster, so that all of its members can be replaced at once. */
+    /**
+     * The default limit: twice the largest measured cluster, so that all its members can be
+     * replaced at once.
+     */
     static final Admission DEFAULT = new Admission(20_000);
 
     public Admission {
@@ -121,7 +124,7 @@ public record SwimConfig(
     }
   }
 
-  /** For one datacenter. */
+  /** Returns the preset for a single datacenter. */
   public static SwimConfig lan() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(1), Duration.ofMillis(500), 3, true, 8),
@@ -132,7 +135,9 @@ public record SwimConfig(
         EnumSet.allOf(Mechanism.class));
   }
 
-  /** For clusters across datacenters: longer intervals and timeouts. */
+  /**
+   * Returns the preset for a cluster that spans datacenters, with longer intervals and timeouts.
+   */
   public static SwimConfig wan() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(5), Duration.ofSeconds(3), 3, true, 8),
@@ -143,7 +148,7 @@ public record SwimConfig(
         EnumSet.allOf(Mechanism.class));
   }
 
-  /** For one host: shorter timeouts and fewer indirect probes. */
+  /** Returns the preset for a single host, with shorter timeouts and fewer indirect probes. */
   public static SwimConfig local() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(1), Duration.ofMillis(200), 1, true, 8),

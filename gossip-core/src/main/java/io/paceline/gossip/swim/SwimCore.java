@@ -63,9 +63,9 @@ final class SwimCore {
   }
 
   /**
-   * The n of every formula: members that are alive or suspect, and the local one even while it
-   * leaves. memberlist also counts the dead and those that left, until it forgets them: after 3,000
-   * short-lived members a crash was detected three times later than before.
+   * Returns the n in every formula: the number of alive or suspect members, always including the
+   * local one. memberlist also counts dead and left members until it forgets them. With that rule,
+   * after 3,000 short-lived members a crash took three times as long to detect.
    */
   int clusterSize() {
     return table.up() + (table.isDown(localName) ? 1 : 0);
@@ -76,14 +76,15 @@ final class SwimCore {
   }
 
   /**
-   * Draws whether to contact a peer that all members have a reason to contact, such as a suspect.
-   * About {@value SwimLimits#SMALL_CLUSTER_MAX} members do, because 10,000 would flood it.
+   * Decides at random whether to contact a peer that all members have a reason to contact, such as
+   * a suspect. Only about {@value SwimLimits#SMALL_CLUSTER_MAX} members do so, because 10,000 would
+   * flood it.
    */
   boolean drawsContact() {
     return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;
   }
 
-  /** The address that the local member currently advertises. */
+  /** Returns the address that the local member currently advertises. */
   PeerAddress localAddress() {
     SwimMember local = table.get(localName);
     if (local == null) {

@@ -45,7 +45,7 @@ public enum SwimCounter {
     this.description = description;
   }
 
-  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  /** Returns the description that {@code docs/reference/metrics.md} shows. */
   public String description() {
     return description;
   }

@@ -1,17 +1,24 @@
 package io.paceline.gossip.swim;
 
-/** The formulas of memberlist, pure, so that engine, tests and simulator use the same ones. */
+/**
+ * The formulas of memberlist as pure functions, shared by the engine, the tests and the simulator.
+ */
 public final class SwimMath {
   private static final int PUSH_PULL_SCALE_FROM = 32;
 
   private SwimMath() {}
 
-  /** How often one broadcast is sent among {@code n} members: multiplier × ceil(log10(n + 1)). */
+  /**
+   * Returns how often a broadcast is sent among {@code n} members: multiplier × ceil(log10(n + 1)).
+   */
   public static int retransmitLimit(int multiplier, int n) {
     return multiplier * (int) Math.ceil(Math.log10(n + 1.0));
   }
 
-  /** The push/pull interval among {@code n} members: stretched by one per doubling beyond 32. */
+  /**
+   * Returns the push/pull interval among {@code n} members. Beyond 32, each doubling of the cluster
+   * adds one base interval.
+   */
   public static long pushPullIntervalNanos(long baseNanos, int n) {
     if (n <= PUSH_PULL_SCALE_FROM) {
       return baseNanos;
@@ -21,23 +28,24 @@ public final class SwimMath {
   }
 
   /**
-   * The shortest suspicion timeout: multiplier × max(1, log10(n)) × probe interval, the logarithm
-   * cut to three decimals as memberlist does.
+   * Returns the minimum suspicion timeout: multiplier × max(1, log10(n)) × probe interval. As in
+   * memberlist, the logarithm is truncated to three decimals.
    */
   public static long suspicionMinNanos(int multiplier, int n, long probeIntervalNanos) {
     double scale = Math.max(1.0, Math.log10(Math.max(1.0, n)));
     return multiplier * (long) (scale * 1000) * probeIntervalNanos / 1000;
   }
 
-  /** How many confirmations bring the timeout down to its minimum; 0 in tiny clusters. */
+  /** Returns how many confirmations bring the timeout down to its minimum; 0 in tiny clusters. */
   public static int confirmationsExpected(int multiplier, int n) {
     int k = multiplier - 2;
     return n - 2 < k ? 0 : Math.max(0, k);
   }
 
   /**
-   * Lifeguard's timeout after {@code confirmations} of {@code expected} independent ones: it falls
-   * from max to min with the logarithm, because the first confirmation says the most.
+   * Returns Lifeguard's timeout after {@code confirmations} of the {@code expected} independent
+   * confirmations. It falls logarithmically from the maximum to the minimum, because the first
+   * confirmation carries the most information.
    */
   public static long suspicionTimeoutNanos(
       int confirmations, int expected, long minNanos, long maxNanos) {

@@ -42,7 +42,7 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
     return shown.address();
   }
 
-  /** Its encoded tags. */
+  /** Returns the member's encoded tags. */
   public Bytes meta() {
     return shown.meta();
   }
@@ -60,8 +60,8 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
   }
 
   /**
-   * The message for a member that is not considered alive, so that it can refute. Apart from the
-   * sender it names no other member: another process may have the address by now.
+   * Returns the message for a member that is not considered alive, so that it can refute. Apart
+   * from the sender it names no other member: another process may have the address by now.
    *
    * @param accuser the sender
    */
@@ -78,7 +78,7 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
         name(), address(), meta(), versions(), newIncarnation, newState, nowNanos);
   }
 
-  /** The message that announces it as it is known. */
+  /** Returns the alive message for the member's known state. */
   Alive aliveMessage() {
     return new Alive(incarnation(), name(), address(), meta(), versions());
   }

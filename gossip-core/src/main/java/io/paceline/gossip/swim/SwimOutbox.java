@@ -17,7 +17,7 @@ public interface SwimOutbox {
    */
   void packet(PeerAddress to, List<Message> parts, boolean checksum);
 
-  /** Open a stream, send the first message, then deliver what the peer answers. */
+  /** Open a stream, send the first message, then deliver the peer's responses. */
   void openStream(StreamId stream, PeerAddress to, Message first);
 
   /**
@@ -27,9 +27,9 @@ public interface SwimOutbox {
    */
   void keepStream(StreamId stream);
 
-  /** Answer on a stream that a peer opened, then close it unless it is kept. */
+  /** Respond on a stream that a peer opened, then close it unless it is kept. */
   void reply(StreamId stream, Message message);
 
-  /** Close a stream; nothing more of it will be delivered. */
+  /** Close a stream. None of its messages will be delivered afterwards. */
   void closeStream(StreamId stream);
 }

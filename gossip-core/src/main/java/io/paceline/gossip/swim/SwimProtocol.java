@@ -133,13 +133,13 @@ public final class SwimProtocol implements SwimView {
     pushPulls.start(nowNanos);
   }
 
-  /** Before the start: adds members without verifying, broadcasting or reporting them. */
+  /** Adds members without verifying, broadcasting or reporting them. Call it before the start. */
   public void preload(MemberIndex members, WatchRing ring) {
     core.table.preload(members);
     watches.preload(ring);
   }
 
-  /** One message of a packet; {@code from} is where the datagram came from. */
+  /** Handles one message of a packet; {@code from} is the datagram's source. */
   public void onMessage(long nowNanos, PeerAddress from, Message message) {
     core.health.onMessage();
     switch (message.type()) {
@@ -151,7 +151,7 @@ public final class SwimProtocol implements SwimView {
       case SUSPECT -> onSuspect(nowNanos, from, (Suspect) message);
       case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
       case USER -> {} // belongs to the layers above
-      case PUSH_PULL, ERROR -> {} // streams only: noise in a packet
+      case PUSH_PULL, ERROR -> {} // these belong on streams, and are ignored in a packet
     }
   }
 
@@ -163,7 +163,7 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** One message of a stream, opened by us or by a peer. */
+  /** Handles one message of a stream, which either side may have opened. */
   public void onStream(long nowNanos, StreamId stream, Message message) {
     switch (message.type()) {
       case PUSH_PULL -> pushPulls.onPushPull(nowNanos, stream, (PushPull) message);
@@ -191,7 +191,7 @@ public final class SwimProtocol implements SwimView {
     pushPulls.onFailed(nowNanos, stream, "peer says: " + error);
   }
 
-  /** A stream ended that the engine did not close. */
+  /** Handles the end of a stream that the engine did not close itself. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
     boolean suggestsFirewall = reason.isConnectionFailure() && !pings.detectsCrash(stream);
     pings.onStreamEnded(nowNanos, stream);
@@ -211,7 +211,7 @@ public final class SwimProtocol implements SwimView {
     return failures.since(sinceNanos, address);
   }
 
-  /** A datagram could not be sent. */
+  /** Handles a datagram that could not be sent. */
   public void onSendFailed(long nowNanos, PeerAddress to) {
     probes.onSendFailed(nowNanos, to);
   }
@@ -245,7 +245,7 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** When {@link #onDeadline} is next due, {@link DeadlineQueue#NONE} if never. */
+  /** Returns when {@link #onDeadline} is next due, {@link DeadlineQueue#NONE} if never. */
   public long nextDeadline() {
     return core.timers.next();
   }
@@ -306,7 +306,7 @@ public final class SwimProtocol implements SwimView {
     return pushPulls.isAnyOpen() || membership.isVerifying();
   }
 
-  /** Whether a name waits for the ack that makes it a member. */
+  /** Returns whether any new member is still waiting for the ack that verifies it. */
   public boolean isVerifying() {
     return membership.isVerifying();
   }
@@ -336,7 +336,7 @@ public final class SwimProtocol implements SwimView {
     core.out.packet(to, List.of(new UserMessage(body)), false);
   }
 
-  /** Sends one message of the layer above over a stream; there is no answer. */
+  /** Sends one message of the layer above over a stream, without expecting a response. */
   public void sendUserReliable(PeerAddress to, Bytes body) {
     streams.open(to, new UserMessage(body));
   }
@@ -351,27 +351,27 @@ public final class SwimProtocol implements SwimView {
     return core.table.get(name);
   }
 
-  /** The member that listens at an address, if one is known. */
+  /** Returns the member that listens at an address, if one is known. */
   public @Nullable SwimMember memberAt(PeerAddress address) {
     return core.table.at(address);
   }
 
-  /** How many members are known, in any state. */
+  /** Returns how many members are known, in any state. */
   public int size() {
     return core.table.size();
   }
 
-  /** The number of queued membership broadcasts. */
+  /** Returns the number of queued membership broadcasts. */
   public int queued() {
     return gossip.queued();
   }
 
-  /** The local health score (memberlist: awareness); 0 is healthy. */
+  /** Returns the local health score (memberlist: awareness); 0 is healthy. */
   public int healthScore() {
     return core.health.score();
   }
 
-  /** The suspicion history of a member, oldest first. */
+  /** Returns the suspicion history of a member, oldest first. */
   public List<SuspicionRecord> suspicionHistory(String member) {
     return core.suspicionHistory.of(member);
   }

@@ -4,9 +4,9 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
 import org.jspecify.annotations.Nullable;
 
-/** What the Serf layer needs of {@link SwimProtocol}. */
+/** The part of {@link SwimProtocol} that the Serf layer uses. */
 public interface SwimView {
-  /** The local member, as advertised. */
+  /** Returns the local member, as advertised. */
   SwimMember local();
 
   @Nullable SwimMember member(String name);
@@ -25,7 +25,7 @@ public interface SwimView {
   /** Whether a push/pull awaits its response, or an unverified member has yet to ack. */
   boolean isJoinPending();
 
-  /** Broadcasts that the local member leaves; it goes on answering probes. Idempotent. */
+  /** Broadcasts that the local member leaves. It keeps acking probes. Idempotent. */
   void leave(long nowNanos);
 
   /** Whether the leave broadcast has finished, or there is no peer. */
@@ -36,16 +36,16 @@ public interface SwimView {
    */
   void sendUser(PeerAddress to, Bytes body);
 
-  /** Timers on the engine's own queue, for the layer above. */
+  /** Returns the engine's timer queue, which the layer above shares. */
   DeadlineQueue timers();
 
   /** Called once, to report whether a process acked a ping by its name. */
   @FunctionalInterface
   interface PingOutcome {
     /**
-     * The ping is over.
+     * Called when the ping has ended.
      *
-     * @param acked false if no ack came in time
+     * @param acked whether an ack arrived in time
      */
     void accept(long nowNanos, boolean acked);
   }

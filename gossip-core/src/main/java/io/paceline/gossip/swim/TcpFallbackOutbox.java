@@ -37,20 +37,20 @@ final class TcpFallbackOutbox implements SwimOutbox {
     this.streams = streams;
   }
 
-  /** From now on one of the two protocols is not used for this peer. */
+  /** Stops using the given protocol for a peer. */
   void block(PeerAddress peer, Transport transport) {
     blocked.put(peer, transport);
     diverted.remove(peer);
   }
 
-  /** Both protocols are used again. */
+  /** Resumes using both protocols for a peer. */
   void unblock(PeerAddress peer) {
     blocked.remove(peer);
     diverted.remove(peer);
     behind.remove(peer);
   }
 
-  /** Whether one of the two is not used for this peer. */
+  /** Returns whether UDP or TCP is blocked for a peer. */
   boolean isBlocked(PeerAddress peer) {
     return blocked.containsKey(peer);
   }
@@ -96,7 +96,10 @@ final class TcpFallbackOutbox implements SwimOutbox {
     }
   }
 
-  /** A push/pull repairs what is dropped here: it contains the recent events. */
+  /**
+   * Sends a user message over a stream, or drops it at the limit. A push/pull repairs a drop,
+   * because it contains the recent events.
+   */
   private void userMessage(PeerAddress to, Message message) {
     if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {
       streams.open(to, message);
@@ -110,7 +113,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return !behind.isEmpty();
   }
 
-  /** Removes up to {@code max} of those peers, the longest waiting first. */
+  /** Removes up to {@code max} of the peers that need a push/pull, the longest waiting first. */
   List<PeerAddress> takeBehind(int max) {
     List<PeerAddress> taken = new ArrayList<>();
     for (Iterator<PeerAddress> it = behind.iterator(); it.hasNext() && taken.size() < max; ) {

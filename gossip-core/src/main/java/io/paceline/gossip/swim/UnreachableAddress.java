@@ -33,7 +33,7 @@ final class UnreachableAddress {
     this.core = core;
   }
 
-  /** A peer acked a ping. */
+  /** Checks the source address that a peer reports in its ack. */
   void onAck(long nowNanos, Ack ack) {
     PeerAddress seen = ack.seen();
     if (seen == null || seen.ip().equals(core.localAddress().ip())) {

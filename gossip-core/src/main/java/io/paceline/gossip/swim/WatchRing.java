@@ -12,7 +12,10 @@ import java.util.random.RandomGenerator;
  * a host and to restart together. Immutable, so that simulated engines can share it (ADR 51).
  */
 public final class WatchRing {
-  /** Two reports are needed, so one watcher may crash together with the member. */
+  /**
+   * The number of watchers of each member. Two reports are needed, so one watcher may crash
+   * together with the member.
+   */
   static final int WATCHERS = 3;
 
   static final WatchRing EMPTY = new WatchRing(SortedTree.empty());
@@ -23,7 +26,7 @@ public final class WatchRing {
     this.names = names;
   }
 
-  /** A ring of these members. */
+  /** Creates a ring of the given members. */
   public static WatchRing of(List<String> members) {
     WatchRing ring = EMPTY;
     for (String name : members) {
@@ -44,17 +47,17 @@ public final class WatchRing {
     return name.equals(names.get(StableHash.of(name)));
   }
 
-  /** The members that this one watches. */
+  /** Returns the members that this one watches. */
   List<String> successors(String name) {
     return neighbours(name, position(name) + (contains(name) ? 1 : 0), 1);
   }
 
-  /** The members that watch this one. */
+  /** Returns the members that watch this one. */
   List<String> predecessors(String name) {
     return neighbours(name, position(name) - 1, -1);
   }
 
-  /** Up to {@code count} different members, at random. */
+  /** Returns up to {@code count} different members, chosen at random. */
   List<String> random(RandomGenerator random, int count) {
     return names.random(random, count, name -> true);
   }

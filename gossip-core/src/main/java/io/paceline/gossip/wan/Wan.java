@@ -10,42 +10,49 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A node's connection to other datacenters; see {@code docs/reference/datacenters.md}. It is idle
- * until the node's pool has a gateway. Safe for use by many threads.
+ * until the node's datacenter has a gateway. Thread-safe.
  */
 public interface Wan {
   /**
-   * Returns the linked datacenters, without the local one, in failover order: the current ones
-   * first, then by the configured order, round trip and name.
+   * Returns the linked datacenters, without the local one, in failover order: those with a current
+   * catalog come first, and ties are broken by the configured order, the round trip and the name.
    */
   List<RemoteDatacenter> datacenters();
 
   /**
-   * Returns whether {@link #datacenters} is complete. That is unknown after a start, until a
-   * gateway has found the linked datacenters. Read it before the list.
+   * Returns the freshness of the list of {@link #datacenters}. After a start it is unknown, until a
+   * gateway has found the linked datacenters. Call this method before reading the list.
    */
   Freshness freshness();
 
-  /** The bound WAN port; absent unless this node is a candidate for gateway. */
+  /**
+   * Returns the address of the bound WAN port, or empty if this node is not a gateway candidate.
+   */
   Optional<InetSocketAddress> address();
 
   /**
-   * Exports from this catalog instead of the gossip catalog. Call it once, when the catalog has
-   * loaded: the node does not serve as a gateway before. While it is not current, other datacenters
-   * use the second gateway, or else mark this datacenter stale.
+   * Exports services from the given catalog instead of the gossip catalog. Call this method once,
+   * when that catalog has loaded; until then, the node does not serve as a gateway. While the
+   * catalog is not current, other datacenters use the second gateway, or else mark this datacenter
+   * stale.
    *
-   * @throws IllegalStateException without {@link WanConfig.Builder#externalSource}, or on a second
-   *     call
+   * @throws IllegalStateException if {@link WanConfig.Builder#externalSource} is not set, or if
+   *     this method was called before
    */
   void exportFrom(ServiceCatalog source);
 
   /**
-   * Whether the start is over: the node has joined its pool, knows the linked datacenters, and has
-   * the services of {@link WanConfig#imports}. Datacenters that do not respond delay it by 20
-   * seconds at most. Once that is so, it stays true. It is also true while the node cannot find its
-   * pool, because it then has nothing to wait for.
+   * Returns whether the node has finished starting: it has joined its cluster, knows the linked
+   * datacenters, and has the services of {@link WanConfig#imports}. Datacenters that do not respond
+   * delay this by at most 20 seconds. Once the node has finished starting, the result stays true.
+   * It is also true while the node cannot find its cluster, because there is nothing to wait for
+   * then.
    */
   boolean isReady();
 
-  /** The gateways, links and problems. Fails with {@link IllegalStateException} once closed. */
+  /**
+   * Returns the gateways, links and problems. The future fails with {@link IllegalStateException}
+   * if the node is closed.
+   */
   CompletableFuture<WanStatus> status();
 }

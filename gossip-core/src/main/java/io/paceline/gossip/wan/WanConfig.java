@@ -22,15 +22,18 @@ import java.util.Optional;
  */
 @AutoValue
 public abstract class WanConfig {
-  /** The WAN port, as in Consul. */
+  /** The default WAN port, as in Consul. */
   public static final int DEFAULT_PORT = 8302;
 
-  /** An instance with this tag is exported. */
+  /** The tag that exports an instance to all linked datacenters. */
   public static final String EXPORT_TAG = "paceline-export";
 
   WanConfig() {}
 
-  /** A builder for a member that is no candidate, exports nothing and imports on demand. */
+  /**
+   * Returns a builder with the defaults: the member is not a gateway candidate, exports nothing,
+   * and imports services on demand.
+   */
   public static Builder builder() {
     return new AutoValue_WanConfig.Builder()
         .candidate(false)
@@ -44,12 +47,14 @@ public abstract class WanConfig {
         .externalSource(false);
   }
 
-  /** The DNS name that {@link Builder#verifyNames} requires of a datacenter's certificates. */
+  /**
+   * Returns the DNS name that {@link Builder#verifyNames} requires of a datacenter's certificates.
+   */
   public static String certificateName(String datacenter) {
     return "gateway." + Names.lowerCase(datacenter) + ".paceline";
   }
 
-  /** A builder initialized with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
   /** Whether the node listens on the WAN port, and can be elected as a gateway. */
@@ -59,46 +64,50 @@ public abstract class WanConfig {
 
   abstract boolean candidate();
 
-  /** Candidates of other datacenters, as {@code HOST[:PORT]}. */
+  /** Returns the gateway candidates of other datacenters, each as {@code HOST[:PORT]}. */
   public abstract List<String> join();
 
-  /** The datacenters that this one refuses, in lower case. */
+  /** Returns the datacenters that this one refuses to link to, in lower case. */
   public abstract List<String> unlink();
 
-  /** The configured address of the WAN port. */
+  /** Returns the configured address of the WAN port. */
   public abstract Optional<InetSocketAddress> bind();
 
-  /** The address that other datacenters dial, if it is not the member's. */
+  /** Returns the address that other datacenters dial, if it is not the member's. */
   public abstract Optional<HostAndPort> advertise();
 
   /** Whether a gateway's certificate must name its datacenter. */
   public abstract boolean verifyNames();
 
-  /** Whether only join addresses are dialled. */
+  /** Returns whether only the join addresses are dialed. */
   public abstract boolean joinOnly();
 
-  /** The patterns of exported services. */
+  /** Returns the patterns of exported services. */
   public abstract List<String> exports();
 
-  /** The services that this member imports before any query. */
+  /** Returns the services that this member imports before any query. */
   public abstract List<String> imports();
 
-  /** How long the instances of an unreachable datacenter are kept; absent for the default. */
+  /**
+   * Returns how long the instances of an unreachable datacenter are kept, or empty for the default.
+   */
   public abstract Optional<Duration> staleTime();
 
-  /** The only datacenters to fail over to, in lower case; empty for all. */
+  /** Returns the only datacenters to fail over to, in lower case. An empty list allows all. */
   public abstract List<String> failoverOrder();
 
   /** Whether the exported services come from {@link Wan#exportFrom}. */
   public abstract boolean externalSource();
 
-  /** The CA of mutual TLS; present together with the certificate and the key. */
+  /**
+   * Returns the CA file for mutual TLS. It is present exactly if the certificate and the key are.
+   */
   public abstract Optional<Path> caFile();
 
-  /** This node's certificate for mutual TLS. */
+  /** Returns this node's certificate for mutual TLS. */
   public abstract Optional<Path> certificateFile();
 
-  /** The certificate's private key. */
+  /** Returns the certificate's private key. */
   public abstract Optional<Path> keyFile();
 
   @Override
@@ -107,22 +116,26 @@ public abstract class WanConfig {
   }
 
   /**
-   * Setters throw {@link IllegalArgumentException} for an invalid value, so that a caller can name
-   * the option that it came from. Not thread-safe.
+   * A builder for {@link WanConfig}. Its setters throw {@link IllegalArgumentException} for an
+   * invalid value, so that a caller can name the option that it came from. Not thread-safe.
    */
   @AutoValue.Builder
   public abstract static class Builder {
 
     Builder() {}
 
-    /** Makes the node a candidate, as {@link #join}, {@link #bind} and {@link #caFile} also do. */
+    /**
+     * Sets whether the node is a gateway candidate. {@link #join}, {@link #bind} and {@link
+     * #caFile} also make it one.
+     */
     public Builder candidate(boolean value) {
       return setCandidate(value);
     }
 
     /**
-     * Candidates of other datacenters, {@code HOST} or {@code HOST:PORT} (Consul: {@code
-     * retry_join_wan}). One side of a link is enough. Names are resolved for each attempt.
+     * Sets the gateway candidates of other datacenters, each as {@code HOST} or {@code HOST:PORT}
+     * (Consul: {@code retry_join_wan}). It is enough to configure one side of a link. Names are
+     * resolved for each attempt.
      */
     public Builder join(List<String> value) {
       value.forEach(address -> HostAndPort.parse(address, DEFAULT_PORT));
@@ -130,24 +143,25 @@ public abstract class WanConfig {
     }
 
     /**
-     * Datacenters that this one no longer links to, whatever their join addresses are. Neither side
-     * shows the other's services, also not by way of a third datacenter.
+     * Sets the datacenters that this one no longer links to, whatever their join addresses say.
+     * Neither side shows the other's services, not even through a third datacenter.
      */
     public Builder unlink(List<String> value) {
       return setUnlink(datacenters("unlinked datacenters", value));
     }
 
     /**
-     * The WAN port. Members reach it at the node's gossip address, so the IP must be that or a
-     * wildcard. Default: port 8302 of the gossip address, or of all addresses with {@code
-     * GossipConfig.Builder.network}; on loopback a free port if that is taken.
+     * Sets the address of the WAN port. Members dial it at the node's gossip IP address, so it must
+     * have that IP address or a wildcard. Default: port 8302 of the gossip address, or of all
+     * addresses if {@code GossipConfig.Builder.network} is set. On loopback, a free port is used if
+     * 8302 is taken.
      */
     public Builder bind(InetSocketAddress value) {
       return setBind(Arguments.resolved("WAN bind address", value));
     }
 
     /**
-     * The host name or IP address of the WAN port, resolved immediately. Port 0 selects a free
+     * Sets the host name or IP address of the WAN port, resolved immediately. Port 0 selects a free
      * port.
      */
     public Builder bind(String host, int port) {
@@ -155,7 +169,8 @@ public abstract class WanConfig {
     }
 
     /**
-     * The {@code HOST[:PORT]} that other datacenters dial. Default: the member's IP and WAN port.
+     * Sets the {@code HOST[:PORT]} that other datacenters dial. Default: the member's IP and WAN
+     * port.
      */
     public Builder advertise(String value) {
       HostAndPort address = HostAndPort.parse(value, DEFAULT_PORT);
@@ -169,29 +184,30 @@ public abstract class WanConfig {
     }
 
     /**
-     * The CA for mutual TLS, which is required beyond loopback. All three files are in PEM format,
-     * and are reloaded when they change. Every certificate of the CA is accepted, so use a CA for
-     * this purpose only, or {@link #verifyNames}.
+     * Sets the CA file for mutual TLS, which is required beyond loopback. All three files are in
+     * PEM format, and are reloaded when they change. Every certificate of the CA is accepted, so
+     * use a CA for this purpose only, or {@link #verifyNames}.
      */
     public Builder caFile(Path value) {
       return setCaFile(value);
     }
 
     /**
-     * This node's certificate, for clients and servers. The node does not start unless a CA of
-     * {@link #caFile} has issued it. Links are closed when it expires.
+     * Sets this node's certificate, which it presents both as a client and as a server. The node
+     * does not start unless a CA in {@link #caFile} has issued it. Links are closed when it
+     * expires.
      */
     public Builder certificateFile(Path value) {
       return setCertificateFile(value);
     }
 
-    /** The private key of {@link #certificateFile}. */
+    /** Sets the private key of {@link #certificateFile}. */
     public Builder keyFile(Path value) {
       return setKeyFile(value);
     }
 
     /**
-     * Accepts a gateway only if its certificate has the DNS name {@code
+     * Sets whether a gateway is accepted only if its certificate has the DNS name {@code
      * gateway.DATACENTER.paceline} (Consul: {@code verify_server_hostname}). Wildcards do not
      * match. Default: false.
      */
@@ -200,18 +216,19 @@ public abstract class WanConfig {
     }
 
     /**
-     * Dials only the join addresses, which must then lead to gateways: for proxies, or hub and
-     * spoke. Default: false, a gateway also dials all gateways that it learns of.
+     * Sets whether to dial only the join addresses, which must then lead to gateways. Use it with
+     * proxies, or for a hub-and-spoke topology. Default: false, so a gateway also dials every
+     * gateway that it learns of.
      */
     public Builder joinOnly(boolean value) {
       return setJoinOnly(value);
     }
 
     /**
-     * The services that other datacenters may import: {@code web}, {@code web-*}, {@code *} or
+     * Sets the services that other datacenters may import: {@code web}, {@code web-*}, {@code *} or
      * {@code tag:public}. With a suffix, as in {@code web@berlin}, a pattern applies to that
      * datacenter only. Patterns add up, and instances with {@link WanConfig#EXPORT_TAG} are
-     * exported to all.
+     * exported to all datacenters.
      */
     public Builder exports(List<String> value) {
       for (String pattern : value) {
@@ -224,7 +241,10 @@ public abstract class WanConfig {
       return setExports(List.copyOf(value));
     }
 
-    /** The services to import before their first query: names, or {@code *}. */
+    /**
+     * Sets the services to import before they are first queried. Each entry is a name, or {@code
+     * *}.
+     */
     public Builder imports(List<String> value) {
       for (String name : value) {
         Arguments.require(
@@ -237,8 +257,8 @@ public abstract class WanConfig {
     }
 
     /**
-     * How long the instances of an unreachable datacenter are still returned, from 5 seconds to 30
-     * days. Default: the setting of the member's gateway, else 15 minutes.
+     * Sets how long the instances of an unreachable datacenter are still returned, from 5 seconds
+     * to 30 days. Default: the setting of the member's gateway, else 15 minutes.
      */
     public Builder staleTime(Duration value) {
       boolean valid =
@@ -249,8 +269,8 @@ public abstract class WanConfig {
     }
 
     /**
-     * The only datacenters to fail over to, in order. Others can still be read by their names.
-     * Default: the setting of the member's gateway, else all, by round trip.
+     * Sets the only datacenters to fail over to, in order. Others can still be read by their names.
+     * Default: the setting of the member's gateway, or else all datacenters, ordered by round trip.
      */
     public Builder failoverOrder(List<String> value) {
       return setFailoverOrder(datacenters("failover order", value));
@@ -273,8 +293,8 @@ public abstract class WanConfig {
     }
 
     /**
-     * Whether the exported services come from {@link Wan#exportFrom}, for instance from Consul. If
-     * a datacenter has such candidates, only they are elected. Default: false.
+     * Sets whether the exported services come from {@link Wan#exportFrom}, for example from Consul.
+     * If a datacenter has such candidates, only they are elected. Default: false.
      */
     public Builder externalSource(boolean value) {
       return setExternalSource(value);
@@ -283,8 +303,8 @@ public abstract class WanConfig {
     /**
      * Builds the configuration.
      *
-     * @throws IllegalArgumentException if only some of the files for TLS are set, or none with
-     *     {@link #verifyNames}
+     * @throws IllegalArgumentException if only some of the TLS files are set, or if {@link
+     *     #verifyNames} is set without them
      */
     public WanConfig build() {
       WanConfig config = autoBuild();

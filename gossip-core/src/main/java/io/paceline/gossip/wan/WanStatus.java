@@ -5,71 +5,82 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The state of a node's links at one moment. Immutable. */
+/** An immutable snapshot of the state of a node's links. */
 public interface WanStatus {
-  /** The name of the local datacenter, in lower case. */
+  /** Returns the name of the local datacenter, in lower case. */
   String datacenter();
 
-  /** The number of alive members in the local datacenter. */
+  /** Returns the number of alive members in the local datacenter. */
   int members();
 
-  /** The names of the local datacenter's gateways. */
+  /** Returns the names of the local datacenter's gateways. */
   List<String> gateways();
 
-  /** The gateways of all datacenters, the local one first (Consul: the members of the WAN pool). */
+  /**
+   * Returns the gateways of all datacenters, starting with the local datacenter (Consul: the
+   * members of the WAN pool).
+   */
   List<KnownGateway> allGateways();
 
   /** Whether this node serves as a gateway. */
   boolean isGateway();
 
-  /** This node's links to gateways, local and remote. */
+  /** Returns this node's links to gateways, local and remote. */
   List<Link> links();
 
-  /** The number of other members that import through this node. */
+  /** Returns the number of other members that import through this node. */
   int subscribers();
 
   /**
-   * How far the imports are behind each remote datacenter: half the round trip, or their age while
-   * they are stale.
+   * Returns how far the imports lag behind each remote datacenter. The lag is half the round trip,
+   * or the age of the imports while they are stale.
    */
   Map<String, Duration> lag();
 
-  /** How often a limit has kept a datacenter, service or instance from being passed on. */
+  /**
+   * Returns how many times a limit has kept a datacenter, service or instance from being forwarded.
+   */
   long limitsReached();
 
-  /** The problems of the last minute, such as a failed join or a name conflict, as logged. */
+  /**
+   * Returns the problems of the last minute, such as a failed join or a name conflict, as logged.
+   */
   List<String> problems();
 
   /** A gateway, as its datacenter last listed it. */
   interface KnownGateway {
-    /** The gateway's datacenter. */
+    /** Returns the gateway's datacenter. */
     String datacenter();
 
-    /** The gateway's member name. */
+    /** Returns the gateway's member name. */
     String name();
 
-    /** The address that other datacenters dial. */
+    /** Returns the address that other datacenters dial. */
     HostAndPort address();
 
-    /** Whether its datacenter is the local one, or has a route to it. */
+    /**
+     * Returns whether the gateway's datacenter is the local one, or can be reached over a route.
+     */
     boolean isReachable();
   }
 
   /** A stream to one gateway. */
   interface Link {
-    /** The gateway's datacenter. */
+    /** Returns the gateway's datacenter. */
     String datacenter();
 
-    /** The gateway's member name. */
+    /** Returns the gateway's member name. */
     String peer();
 
-    /** The measured round trip. */
+    /** Returns the measured round trip. */
     Duration roundTrip();
 
-    /** The bytes of all messages sent on this stream, without framing and encryption. */
+    /** Returns the bytes of all messages sent on this stream, without framing and encryption. */
     long bytesSent();
 
-    /** The bytes of all messages received on this stream, without framing and encryption. */
+    /**
+     * Returns the bytes of all messages received on this stream, without framing and encryption.
+     */
     long bytesReceived();
   }
 }
