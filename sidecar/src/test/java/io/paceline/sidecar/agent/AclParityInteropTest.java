@@ -57,7 +57,8 @@ class AclParityInteropTest {
       List.of(
           "GET agent/self",
           "GET agent/host",
-          "GET agent/metrics",
+          // In its first seconds, Consul may fail to write its metrics as JSON (consul#15061).
+          "GET agent/metrics?format=prometheus",
           "GET agent/monitor",
           "GET agent/members",
           "GET agent/services",
@@ -211,7 +212,8 @@ class AclParityInteropTest {
   /** The bodies of errors, and of the agents' reports about themselves, differ. */
   private static String describe(String address, String caller, String request) throws IOException {
     Answer answer = send(address, token(caller), request, "");
-    boolean comparable = answer.status() == 200 && !request.matches(".* agent/(self|metrics|host)");
+    boolean comparable =
+        answer.status() == 200 && !request.matches(".* agent/(self|metrics|host).*");
     return answer.status()
         + " "
         + (comparable ? NAMES.stream().filter(answer.body()::contains).toList() : "");
