@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.paceline.examples</module.name>
+    <test.processes>2</test.processes>
     <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
