@@ -1,19 +1,14 @@
 package io.paceline.sidecar.cli;
 
-import io.netty.channel.DefaultChannelId;
-import io.netty.channel.epoll.Epoll;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -28,39 +23,11 @@ import picocli.CommandLine.Mixin;
     description = "Run an agent: a member of the cluster that serves DNS and HTTP.")
 final class AgentCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
-  private CompletableFuture<Void> preloaded = CompletableFuture.completedFuture(null);
-
-  /** Initializes the libraries on a second thread, while picocli builds its model on the first. */
-  void beginPreloading() {
-    preloaded =
-        CompletableFuture.runAsync(
-            AgentCommand::preload, task -> new Thread(task, "paceline-preload").start());
-  }
-
-  /** A library that failed to load fails again where it is used, and is reported there. */
-  void awaitPreloading() {
-    preloaded.exceptionally(failure -> null).join();
-  }
-
-  /** What every agent needs for its first answer, and takes longest. */
-  private static void preload() {
-    LoggerFactory.getILoggerFactory();
-    DnsConfig.builder().build();
-    new SecureRandom().nextLong();
-    DefaultChannelId.newInstance();
-    if (Epoll.isAvailable()) {
-      try {
-        Class.forName("com.sun.jna.Native"); // for batches of datagrams
-      } catch (ClassNotFoundException e) {
-        // the DNS server then reads them with Netty
-      }
-    }
-  }
 
   @Override
   public Integer call() throws IOException, CommandFailure, InterruptedException {
     options.read(System.getenv());
-    awaitPreloading(); // until then, SLF4J would hand out substitutes for Logback's loggers
+    Preloading.await(); // until then, SLF4J would hand out substitutes for Logback's loggers
     options.configureLog();
     OutOfMemoryExit.install();
     ShutdownSignal signal =

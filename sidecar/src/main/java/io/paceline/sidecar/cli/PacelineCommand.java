@@ -39,61 +39,73 @@ public final class PacelineCommand implements Runnable {
   /** The heading of a footer whose lines are examples of the command. */
   static final String EXAMPLE = "%nExample:%n";
 
+  /** The subcommands, in the order of the help. */
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          AgentCommand.class,
+          ValidateCommand.class,
+          StatusCommand.class,
+          ReloadCommand.class,
+          KeygenCommand.class,
+          TokengenCommand.class,
+          TlsCommand.class,
+          JoinCommand.class,
+          MembersCommand.class,
+          ServicesCommand.class,
+          DatacentersCommand.class,
+          RegisterCommand.class,
+          DeregisterCommand.class,
+          MaintCommand.class,
+          DrainCommand.class,
+          WatchCommand.class,
+          MonitorCommand.class,
+          EventCommand.class,
+          QueryCommand.class,
+          WhyCommand.class,
+          RttCommand.class,
+          TagsCommand.class,
+          KeysCommand.class,
+          BootstrapCommand.class,
+          ForceLeaveCommand.class,
+          LeaveCommand.class,
+          VersionCommand.class,
+          GenerateCompletion.class,
+          HelpCommand.class);
+
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
   private PacelineCommand() {}
 
   /** Runs a command line to its end and returns the exit status. */
   public static int run(List<String> words) {
-    if (words.isEmpty() || !words.get(0).equals("agent")) {
-      return commandLine().execute(words.toArray(String[]::new));
+    // Building picocli's models of all subcommands would take longer than most of them run.
+    List<Class<?>> named =
+        COMMANDS.stream()
+            .filter(command -> !describesOthers(command))
+            .filter(command -> words.indexOf(command.getAnnotation(Command.class).name()) == 0)
+            .toList();
+    if (named.contains(AgentCommand.class)) {
+      Preloading.begin();
     }
-    // The models of the other commands would delay the agent's first answer.
-    AgentCommand agent = new AgentCommand();
-    agent.beginPreloading();
     try {
-      CommandLine alone = new CommandLine(agent).setCommandName("paceline agent");
-      return withHandlers(alone).execute(words.subList(1, words.size()).toArray(String[]::new));
+      return commandLine(named.isEmpty() ? COMMANDS : named).execute(words.toArray(String[]::new));
     } finally {
-      agent.awaitPreloading(); // an exit would leave a native library in the temporary directory
+      Preloading.await(); // an exit would leave a native library in the temporary directory
     }
   }
 
+  private static boolean describesOthers(Class<?> command) {
+    return command == HelpCommand.class || command == GenerateCompletion.class;
+  }
+
+  /** Returns the command with all of its subcommands. */
   static CommandLine commandLine() {
+    return commandLine(COMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new PacelineCommand());
-    for (Object command :
-        List.of(
-            new AgentCommand(),
-            new ValidateCommand(),
-            new StatusCommand(),
-            new ReloadCommand(),
-            new KeygenCommand(),
-            new TokengenCommand(),
-            new TlsCommand(),
-            new JoinCommand(),
-            new MembersCommand(),
-            new ServicesCommand(),
-            new DatacentersCommand(),
-            new RegisterCommand(),
-            new DeregisterCommand(),
-            new MaintCommand(),
-            new DrainCommand(),
-            new WatchCommand(),
-            new MonitorCommand(),
-            new EventCommand(),
-            new QueryCommand(),
-            new WhyCommand(),
-            new RttCommand(),
-            new TagsCommand(),
-            new KeysCommand(),
-            new BootstrapCommand(),
-            new ForceLeaveCommand(),
-            new LeaveCommand(),
-            new VersionCommand(),
-            new GenerateCompletion(),
-            new HelpCommand())) {
-      commandLine.addSubcommand(command);
-    }
+    subcommands.forEach(commandLine::addSubcommand);
     for (CommandLine command : commandLine.getSubcommands().values()) {
       command.getCommandSpec().versionProvider(new Version()); // each has --version
     }
@@ -102,10 +114,6 @@ public final class PacelineCommand implements Runnable {
       exitCodes.put(Integer.toString(code.status()), code.meaning());
     }
     commandLine.getCommandSpec().usageMessage().exitCodeList(exitCodes);
-    return withHandlers(commandLine);
-  }
-
-  private static CommandLine withHandlers(CommandLine commandLine) {
     return commandLine
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
