@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
 
-  /** Private ranges as in go-sockaddr: forwardable, but not on the Internet (RFC 6890). */
+  /**
+   * The ranges that are not routed on the Internet (RFC 6890). They are those of go-sockaddr, and
+   * 240.0.0.0/4, which some Kubernetes clusters use for their pods.
+   */
   private static final List<Cidr> PRIVATE =
       Stream.of(
               "10.0.0.0/8",
@@ -34,6 +37,7 @@ final class AdvertisedAddress {
               "192.168.0.0/16",
               "100.64.0.0/10",
               "198.18.0.0/15",
+              "240.0.0.0/4",
               "fc00::/7")
           .map(Cidr::parse)
           .toList();

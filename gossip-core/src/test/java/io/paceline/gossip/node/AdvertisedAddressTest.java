@@ -37,6 +37,7 @@ final class AdvertisedAddressTest {
     "8.8.8.8, 8.8.8.8 10.0.0.5, 10.0.0.5",
     "fd00::1, 10.0.0.5 fd00::1, fd00::1",
     "'', 100.64.0.1, 100.64.0.1",
+    "'', 127.0.0.1 240.10.0.7, 240.10.0.7",
   })
   void the_private_address_of_the_default_route_comes_first_then_ipv4(
       String defaultRoute, String all, String chosen) throws Exception {
