@@ -14,9 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,7 +69,16 @@ public final class KubernetesPods implements AutoCloseable {
       Duration outOfContact) {}
 
   private record Target(
-      GossipNode member, PodReconciler reconciler, CompletableFuture<Void> joined) {}
+      GossipNode member, PodReconciler reconciler, PodTags tags, CompletableFuture<Void> joined) {}
+
+  /** How far this agent is in stopping. */
+  private enum Phase {
+    RUNNING,
+    /** The agent stops, and keeps its pods' instances until another agent has taken them over. */
+    HANDING_OVER,
+    /** The whole node stops, so nobody will take the pods over. */
+    NODE_SHUTDOWN
+  }
 
   private final PodsConfig config;
   private final String cluster;
@@ -80,6 +87,7 @@ public final class KubernetesPods implements AutoCloseable {
   private final Previous previous;
   private final ApiServer server;
   private final FollowedNode own;
+  private final OwnKubelet kubelet;
   private final Map<String, StandIn> standIns = new ConcurrentHashMap<>();
   private final PodReports reports;
   private final ScheduledExecutorService thread =
@@ -87,17 +95,14 @@ public final class KubernetesPods implements AutoCloseable {
   private final CoalescedTask passes = new CoalescedTask("pods", this::pass, thread);
   private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
   private volatile @Nullable Target target;
-  private volatile boolean stopping;
-  private volatile boolean shuttingDown;
-  private volatile boolean kubeletSeen;
+  private volatile Phase phase = Phase.RUNNING;
   private volatile boolean hasServed;
 
   // Confined to that thread.
   private Set<String> storedServices = Set.of();
-  private Set<String> announced = Set.of();
-  private String tag = "";
+
+  /** Whether this agent has given up its own node's instances, until it serves the node again. */
   private boolean released;
-  private boolean kubeletProbed;
 
   private KubernetesPods(PodsConfig config, PodTimes times, String bootId) throws IOException {
     this.config = config;
@@ -107,6 +112,7 @@ public final class KubernetesPods implements AutoCloseable {
     previous = run.previous(Instant.now());
     server = new ApiServer(config, times);
     own = new FollowedNode(config.node(), server, times, passes::wake);
+    kubelet = new OwnKubelet(own);
     reports = new PodReports(server, times.retry());
   }
 
@@ -147,7 +153,7 @@ public final class KubernetesPods implements AutoCloseable {
               storedServices = services(reconciler.instances());
               removeUntrusted(reconciler);
               run.running();
-              target = new Target(member, reconciler, joined);
+              target = new Target(member, reconciler, new PodTags(member), joined);
               pass();
             },
             thread)
@@ -180,13 +186,14 @@ public final class KubernetesPods implements AutoCloseable {
     assignStandIns(to.member(), agents);
     boolean joined = to.joined().isDone();
     boolean current = own.isCurrent();
+    boolean stopping = phase != Phase.RUNNING;
     boolean serving = current && joined && !stopping;
     boolean mayRelease = own.mayRelease(!serving && isTakenOver(own, to.member(), agents));
-    released = !serving && (released || mayRelease || shuttingDown);
+    released = !serving && (released || mayRelease || phase == Phase.NODE_SHUTDOWN);
 
     // Freshness is read before the pods, so that no service is called complete with an older list.
     Set<String> served = new TreeSet<>(serving ? Set.of(own.name) : Set.of());
-    SortedSet<String> incomplete = new TreeSet<>();
+    Set<String> incomplete = new TreeSet<>();
     if (released || own.watch.hasList()) {
       List<PodService> wanted = new ArrayList<>(released ? List.of() : own.services());
       for (StandIn standIn : standIns.values()) {
@@ -215,10 +222,12 @@ public final class KubernetesPods implements AutoCloseable {
     if (released && !stopping && !agents.isHandedOver(own.name, own.name)) {
       incomplete.addAll(own.serviceNames()); // the stand-in is gone
     }
-    announce(to.member(), NodeAgents.tag(cluster, own.name, served), incomplete);
+    if (!thread.isShutdown()) {
+      to.tags().set(NodeAgents.tag(cluster, own.name, served), incomplete);
+    }
 
     hasServed = hasServed || serving;
-    probeKubeletOnce();
+    kubelet.probeOnce();
     if (stopping && (to.reconciler().instances().isEmpty() || !agents.hasPeerOf(own.name))) {
       handedOver.complete(null);
     }
@@ -271,47 +280,6 @@ public final class KubernetesPods implements AutoCloseable {
                     && !entry.node().name().equals(member.name()));
   }
 
-  /** A kubelet that has never responded may use another port, so its silence proves nothing. */
-  private void probeKubeletOnce() {
-    if (!kubeletProbed && own.address().isPresent()) {
-      kubeletProbed = true;
-      OwnedThreads.daemon("paceline-pods-probe", () -> kubeletSeen = kubeletRuns()).start();
-    }
-  }
-
-  private boolean kubeletRuns() {
-    return own.address().map(Kubelet::runsAt).orElse(true);
-  }
-
-  /** Sets the member's tags. It names as many of the incomplete services as fit. */
-  private void announce(GossipNode member, String newTag, SortedSet<String> incomplete) {
-    if ((newTag.equals(tag) && incomplete.equals(announced)) || thread.isShutdown()) {
-      return;
-    }
-    NavigableSet<String> services = new TreeSet<>(incomplete);
-    Set<String> omitted = new TreeSet<>();
-    while (true) {
-      try {
-        Futures.logFailure(member.setIncompleteServices("kubernetes", Set.copyOf(services)));
-        Futures.logFailure(member.setReservedTag(NodeAgents.TAG, newTag));
-        break;
-      } catch (IllegalArgumentException tooMany) {
-        if (services.isEmpty()) {
-          log.error("no agent can stand in for this one: {}", tooMany.getMessage());
-          break;
-        }
-        omitted.add(services.pollLast());
-      }
-    }
-    tag = newTag;
-    announced = incomplete;
-    if (!omitted.isEmpty()) {
-      log.error(
-          "could not tell the cluster that pods of {} may be missing: the member's tags are full",
-          omitted);
-    }
-  }
-
   private static Set<String> services(List<ServiceInstance> instances) {
     return instances.stream().map(ServiceInstance::service).collect(Collectors.toSet());
   }
@@ -329,18 +297,24 @@ public final class KubernetesPods implements AutoCloseable {
    *     deregistered
    */
   public boolean handOver() {
-    stopping = true;
+    phase = Phase.HANDING_OVER;
     ScheduledFuture<?> faster =
         thread.scheduleWithFixedDelay(passes::wake, 0, PASS_MILLIS / 10, TimeUnit.MILLISECONDS);
-    shuttingDown = kubeletSeen && !kubeletRuns();
+    detectNodeShutdown();
     handedOver.completeOnTimeout(null, times.handOver().toMillis(), TimeUnit.MILLISECONDS).join();
     faster.cancel(false);
-    shuttingDown = shuttingDown || (kubeletSeen && !kubeletRuns());
+    detectNodeShutdown();
     CompletableFuture.runAsync(this::pass, thread).join();
-    return !shuttingDown;
+    return phase == Phase.HANDING_OVER;
   }
 
-  /** The current state. */
+  private void detectNodeShutdown() {
+    if (phase == Phase.HANDING_OVER && kubelet.hasEnded()) {
+      phase = Phase.NODE_SHUTDOWN;
+    }
+  }
+
+  /** Returns the current state. */
   public Status status() {
     Target to = target;
     return new Status(
