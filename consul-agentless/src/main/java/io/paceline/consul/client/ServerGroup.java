@@ -428,7 +428,7 @@ public final class ServerGroup implements AutoCloseable {
   /** Omits a field from all later requests. */
   public synchronized void dropField(String field) {
     if (unknownFields.add(field)) {
-      log.warn("the Consul servers do not support the field {}; omitting it", field);
+      log.debug("the Consul servers do not support the field {}; omitting it", field);
     }
   }
 

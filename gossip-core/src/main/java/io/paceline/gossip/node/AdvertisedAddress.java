@@ -65,7 +65,7 @@ final class AdvertisedAddress {
     if (!bound.getAddress().isAnyLocalAddress()) {
       return PeerAddress.of(bound);
     }
-    List<InetAddress> candidates = LocalAddress.all();
+    List<String> candidates = LocalAddress.all().stream().map(InetAddress::getHostAddress).toList();
     InetAddress chosen =
         find(bound, allowed)
             .orElseThrow(
@@ -74,7 +74,10 @@ final class AdvertisedAddress {
                         "bound to all addresses, but this host has no usable private address: "
                             + candidates
                             + "; configure an address to advertise"));
-    LOG.info("bound to all addresses; advertising {}, chosen from {}", chosen, candidates);
+    LOG.info(
+        "bound to all addresses; advertising {}, chosen from {}",
+        chosen.getHostAddress(),
+        candidates);
     return new PeerAddress(chosen, bound.getPort());
   }
 

@@ -13,7 +13,7 @@ final class FreshnessLog {
 
   void onPublished(Freshness next) {
     if (next.isStale() && !next.equals(freshness) && !Cause.STOPPED.explains(next)) {
-      LOG.info("the catalog is stale: {}", next.reason());
+      LOG.warn("the catalog is stale: {}", next.reason());
     } else if (next.isCurrent() && freshness.isStale()) {
       LOG.info("the catalog is current again");
     }

@@ -150,7 +150,7 @@ public final class NettyDriver implements AutoCloseable {
     EventLoops loops = new EventLoops(io, settings.nodeName());
     try {
       NettyDriver driver = new NettyDriver(settings, owner, loops);
-      LOG.info("listening on {} using {}", driver.address(), io);
+      LOG.info("listening on {} using {}", PeerAddress.of(driver.address()), io);
       return driver;
     } catch (IOException | RuntimeException e) {
       loops.close();
