@@ -49,7 +49,7 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
-      <!-- A module whose tests use HttpCallerContract declares it. -->
+      <!-- A module whose tests use AdapterContract declares it. -->
       <optional>true</optional>
     </dependency>
   </dependencies>

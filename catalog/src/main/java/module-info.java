@@ -44,6 +44,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.probes;
   exports io.paceline.catalog.probe to
+      io.paceline.kubernetes,
       io.paceline.probes;
   exports io.paceline.catalog.snapshot to
       io.paceline,
@@ -71,6 +72,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.concurrent to
+      io.paceline.httpclient,
       io.paceline.kubernetes,
       io.paceline,
       io.paceline.consul,
@@ -104,6 +106,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.grpc,
       io.paceline.kubernetes,
       io.paceline.probes,
       io.paceline.tls,

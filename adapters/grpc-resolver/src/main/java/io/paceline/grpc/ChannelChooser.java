@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class ChannelChooser {
 
   Optional<Chosen> choose(Predicate<ServiceEntry> isUsable) {
     try {
-      Optional<Chosen> chosen = chooser.choose("", isUsable);
+      Optional<Chosen> chosen = chooser.choose(Routing.DEFAULT, isUsable);
       if (chosen.isEmpty()) {
         refreshIfChanged(); // another user of the chooser may have ejected the connected instances
       }

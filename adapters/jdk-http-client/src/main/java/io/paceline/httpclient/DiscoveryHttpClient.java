@@ -4,9 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.adapter.ServiceChoosers;
-import io.paceline.catalog.adapter.ServiceUrls;
 import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceHosts;
 import io.paceline.httpclient.attempt.ForwardingHttpClient;
 import java.io.IOException;
 import java.net.URI;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * unchanged.
  *
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
+ * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
+ * host. {@link #withRouting} gives a single request a hash key or a filter.
  *
  * <p>A request that could not be sent, or that waits for a silent host, goes to another instance,
  * within the request's timeout. A call without an instance fails with a {@link
@@ -49,41 +52,71 @@ public final class DiscoveryHttpClient {
    */
   public static HttpClient wrap(
       HttpClient client, ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
-    requireNonNull(catalog, "catalog");
-    requireNonNull(choosers, "choosers");
-    return new Wrapped(requireNonNull(client, "client"), catalog, new ServiceChoosers(choosers));
+    return wrap(client, catalog, choosers, ServiceHosts.DEFAULT);
   }
 
-  private static boolean namesService(URI uri) {
-    return ServiceUrls.namesService(uri.getScheme(), uri.getHost(), uri.getPort());
+  /**
+   * Wraps a client, with further hosts that stand for services.
+   *
+   * @param choosers returns the chooser of a service, such as {@code paceline::service}
+   */
+  public static HttpClient wrap(
+      HttpClient client,
+      ServiceCatalog catalog,
+      Function<String, ServiceChooser> choosers,
+      ServiceHosts hosts) {
+    return new Wrapped(
+        requireNonNull(client, "client"),
+        requireNonNull(catalog, "catalog"),
+        new ServiceChoosers(requireNonNull(choosers, "choosers")),
+        requireNonNull(hosts, "hosts"));
+  }
+
+  /**
+   * Returns the request with a hash key or a filter, for a wrapped client. Do this last: a copy by
+   * {@code HttpRequest.newBuilder} has no routing.
+   */
+  public static HttpRequest withRouting(HttpRequest request, Routing routing) {
+    return new RoutedRequest(
+        requireNonNull(request, "request"), requireNonNull(routing, "routing"));
   }
 
   private static final class Wrapped extends ForwardingHttpClient {
     private final HttpClient client;
     private final ServiceCatalog catalog;
     private final ServiceChoosers choosers;
+    private final ServiceHosts hosts;
 
-    Wrapped(HttpClient client, ServiceCatalog catalog, ServiceChoosers choosers) {
+    Wrapped(
+        HttpClient client, ServiceCatalog catalog, ServiceChoosers choosers, ServiceHosts hosts) {
       super(client);
       this.client = client;
       this.catalog = catalog;
       this.choosers = choosers;
+      this.hosts = hosts;
     }
 
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
         throws IOException, InterruptedException {
-      return namesService(request.uri())
-          ? await(sendAsync(request, handler))
-          : client.send(request, handler);
+      return serviceOf(request) == null
+          ? client.send(request, handler)
+          : await(sendAsync(request, handler));
     }
 
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
         HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
-      return namesService(request.uri())
-          ? new HttpServiceCall<>(client, catalog, choosers, request, handler).sendAsync(pushes)
-          : client.sendAsync(request, handler, pushes);
+      String service = serviceOf(request);
+      return service == null
+          ? client.sendAsync(request, handler, pushes)
+          : new HttpServiceCall<>(client, catalog, choosers, service, request, handler)
+              .sendAsync(pushes);
+    }
+
+    private @Nullable String serviceOf(HttpRequest request) {
+      URI uri = request.uri();
+      return hosts.serviceOf(uri.getScheme(), uri.getHost(), uri.getPort()).orElse(null);
     }
   }
 }

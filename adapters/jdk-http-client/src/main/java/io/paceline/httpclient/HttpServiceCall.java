@@ -8,7 +8,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.adapter.ServiceChoosers;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
-import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -39,6 +38,7 @@ final class HttpServiceCall<T> {
       HttpClient client,
       ServiceCatalog catalog,
       ServiceChoosers choosers,
+      String service,
       HttpRequest request,
       BodyHandler<T> handler) {
     this.client = client;
@@ -46,16 +46,18 @@ final class HttpServiceCall<T> {
     this.choosers = choosers;
     this.request = request;
     this.handler = requireNonNull(handler, "handler");
-    this.service = request.uri().getHost();
+    this.service = service;
   }
 
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
     CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
-    loaded()
+    choosers
+        .loaded(service, catalog)
         .whenComplete(
             (done, never) -> {
               try {
-                sendAsync(begin(), pushes, result);
+                sendAsync(
+                    choosers.begin(service, RoutedRequest.routingOf(request)), pushes, result);
               } catch (IOException | RuntimeException e) {
                 result.completeExceptionally(e);
               }
@@ -108,30 +110,10 @@ final class HttpServiceCall<T> {
   private CompletableFuture<HttpResponse<T>> exchange(
       CallAttempt attempt, @Nullable PushPromiseHandler<T> pushes) {
     try {
-      return new AttemptHttpClient(client, attempt)
+      return new AttemptHttpClient(client, attempt, request.uri().getHost())
           .sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
     } catch (ConnectException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /** Only a call without an instance waits for an answer that the catalog expects. */
-  private CompletableFuture<Void> loaded() {
-    try {
-      return choosers.selection(service).isEmpty()
-          ? catalog.load(service)
-          : CompletableFuture.completedFuture(null);
-    } catch (IllegalStateException closed) {
-      return CompletableFuture.completedFuture(null); // begin() reports it
-    }
-  }
-
-  private CallAttempt begin() throws IOException {
-    try {
-      ServiceChooser chooser = choosers.chooser(service);
-      return chooser.choose().orElseThrow(chooser::noInstance).begin();
-    } catch (IllegalStateException closed) {
-      throw new IOException("could not call " + service + ": " + closed.getMessage(), closed);
     }
   }
 

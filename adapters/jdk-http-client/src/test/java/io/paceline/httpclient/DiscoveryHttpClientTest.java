@@ -3,139 +3,131 @@ package io.paceline.httpclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.pkitesting.X509Bundle;
 import io.paceline.testing.Ports;
-import io.paceline.testing.fakes.HttpCallerContract;
+import io.paceline.testing.fakes.AdapterContract;
 import io.paceline.testing.fakes.ScriptedHttpServer;
+import io.paceline.testing.fakes.ScriptedServer;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 class DiscoveryHttpClientTest {
-  private static HttpRequest request(String url, String body, Duration timeout) {
-    return HttpRequest.newBuilder(URI.create(url))
-        .POST(BodyPublishers.ofString(body))
-        .timeout(timeout)
-        .build();
-  }
+  private abstract static class JdkContract extends AdapterContract {
+    final HttpClient http = wrap(HttpClient.newBuilder());
 
-  private static HttpRequest get(String url) {
-    return HttpRequest.newBuilder(URI.create(url)).build();
+    HttpClient wrap(HttpClient.Builder client) {
+      client.sslContext(tls()).followRedirects(HttpClient.Redirect.NORMAL);
+      return DiscoveryHttpClient.wrap(client.build(), catalog.front(), this::chooser, HOSTS);
+    }
+
+    static HttpRequest post(Request request) {
+      HttpRequest post =
+          HttpRequest.newBuilder(URI.create(request.url()))
+              .POST(BodyPublishers.ofString(BODY))
+              .timeout(request.timeout())
+              .build();
+      return DiscoveryHttpClient.withRouting(post, request.routing());
+    }
+
+    HttpRequest get() {
+      return HttpRequest.newBuilder(URI.create(request().url())).build();
+    }
+
+    static String body(HttpResponse<String> response) {
+      if (response.statusCode() != 200) {
+        throw new IllegalStateException(response.body());
+      }
+      return response.body();
+    }
   }
 
   @Nested
-  class Blocking extends HttpCallerContract {
-    private final HttpClient http = wrap(HttpClient.newBuilder());
-
-    private HttpClient wrap(HttpClient.Builder client) {
-      return DiscoveryHttpClient.wrap(client.build(), catalog.front(), this::chooser);
-    }
-
+  class Blocking extends JdkContract {
     @Override
-    protected Future<String> post(String url, String body, Duration timeout) {
+    protected Future<String> send(Request request) {
       FutureTask<String> call =
-          new FutureTask<>(
-              () -> http.send(request(url, body, timeout), BodyHandlers.ofString()).body());
+          new FutureTask<>(() -> body(http.send(post(request), BodyHandlers.ofString())));
       new Thread(call).start();
       return call;
     }
 
     @Test
     void a_pooled_connection_to_a_killed_instance_fails_no_get() throws Exception {
-      ScriptedHttpServer a = instance("a");
-      instance("b");
-      assertThat(http.send(get(ORDERS), BodyHandlers.ofString()).body()).isEqualTo("a");
+      ScriptedHttpServer a = nearHttp("a");
+      far("b");
+      assertThat(http.send(get(), BodyHandlers.ofString()).body()).isEqualTo("a");
       assertThat(a.received().get(0).host()).isEqualTo("127.0.0.1:" + a.port());
       a.close();
-      assertThat(http.send(get(ORDERS), BodyHandlers.ofString()).body()).isEqualTo("b");
+      assertThat(http.send(get(), BodyHandlers.ofString()).body()).isEqualTo("b");
     }
 
     @Test
     void a_refused_call_names_the_service_and_the_instance() throws Exception {
-      ScriptedHttpServer a = instance("a");
-      String message = "could not connect to orders at 127.0.0.1:" + a.port();
+      ScriptedHttpServer a = nearHttp("a");
+      String message = "could not connect to " + service + " at 127.0.0.1:" + a.port();
       a.close();
-      assertThatThrownBy(() -> http.send(get(ORDERS), BodyHandlers.ofString()))
+      assertThatThrownBy(() -> http.send(get(), BodyHandlers.ofString()))
           .isInstanceOf(ConnectException.class)
           .hasMessage(message);
-      assertThatThrownBy(() -> http.sendAsync(get(ORDERS), BodyHandlers.ofString()).join())
+      assertThatThrownBy(() -> http.sendAsync(get(), BodyHandlers.ofString()).join())
           .cause()
           .isInstanceOf(ConnectException.class)
           .hasMessage(message);
     }
 
     @Test
-    void a_certificate_for_the_service_is_accepted_only_if_it_is_the_server_name()
-        throws Exception {
-      X509Bundle authority = authority();
-      instance("a", certificate(authority, "billing"));
-      instance("b", certificate(authority, "orders"));
-      SSLContext tls = SSLContext.getInstance("TLS");
-      tls.init(null, authority.toTrustManagerFactory().getTrustManagers(), null);
-      HttpClient.Builder client = HttpClient.newBuilder().sslContext(tls);
-      assertThatThrownBy(() -> wrap(client).send(get("https://orders/"), BodyHandlers.ofString()))
-          .isInstanceOf(SSLHandshakeException.class);
-
-      SSLParameters named = new SSLParameters();
-      named.setServerNames(List.of(new SNIHostName("orders")));
-      HttpClient orders = wrap(client.sslParameters(named));
-      assertThat(orders.send(get("https://orders/"), BodyHandlers.ofString()).body())
-          .isEqualTo("b");
+    void a_request_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
+      String dead = "http://127.0.0.1:" + Ports.free();
+      nearHttp("a")
+          .respond(
+              request -> ScriptedHttpServer.response("303 See Other\r\nLocation: " + dead, ""));
+      ScriptedServer b = far("b");
+      assertThatThrownBy(() -> http.send(get(), BodyHandlers.ofString()))
+          .isNotInstanceOf(ConnectException.class)
+          .hasCauseInstanceOf(ConnectException.class);
+      assertThat(b.bodies()).isEmpty();
+      assertThat(ejected()).isEmpty();
     }
 
     @Test
-    void a_request_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
-      String dead = "http://127.0.0.1:" + Ports.free();
-      instance("a")
-          .respond(
-              request -> ScriptedHttpServer.response("303 See Other\r\nLocation: " + dead, ""));
-      ScriptedHttpServer b = instance("b");
-      HttpClient following =
-          wrap(HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL));
-      assertThatThrownBy(() -> following.send(get(ORDERS), BodyHandlers.ofString()))
-          .isNotInstanceOf(ConnectException.class)
-          .hasCauseInstanceOf(ConnectException.class);
-      assertThat(b.received()).isEmpty();
-      assertThat(catalog.probed()).isEmpty();
+    void a_call_goes_through_the_proxy_of_the_client() throws Exception {
+      try (ScriptedServer proxy = startServer("proxy", "127.0.0.1", null)) {
+        nearHttp("a").close();
+        InetSocketAddress address = new InetSocketAddress("127.0.0.1", proxy.port());
+        HttpClient proxied = wrap(HttpClient.newBuilder().proxy(ProxySelector.of(address)));
+        assertThat(proxied.send(get(), BodyHandlers.ofString()).body()).isEqualTo("proxy");
+      }
     }
   }
 
   @Nested
-  class Async extends HttpCallerContract {
-    private final HttpClient http =
-        DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), catalog.front(), this::chooser);
-
+  class Async extends JdkContract {
     @Override
-    protected Future<String> post(String url, String body, Duration timeout) {
-      return http.sendAsync(request(url, body, timeout), BodyHandlers.ofString())
-          .thenApply(HttpResponse::body);
+    protected Future<String> send(Request request) {
+      return http.sendAsync(post(request), BodyHandlers.ofString()).thenApply(JdkContract::body);
     }
 
     @Test
     void a_timeout_of_the_future_aborts_the_exchange_and_ejects() throws Exception {
-      ScriptedHttpServer a = instance("a");
-      instance("b");
+      ScriptedHttpServer a = nearHttp("a");
+      far("b");
       a.freeze();
-      var call = http.sendAsync(get(ORDERS), BodyHandlers.ofString());
+      var call = http.sendAsync(get(), BodyHandlers.ofString());
       until(() -> a.received().size() == 1);
       call.completeExceptionally(new TimeoutException()); // what orTimeout does
-      until(() -> a.open() == 0);
-      assertThat(http.send(get(ORDERS), BodyHandlers.ofString()).body()).isEqualTo("b");
+      until(a::isAbandoned);
+      assertThat(http.send(get(), BodyHandlers.ofString()).body()).isEqualTo("b");
     }
   }
 }

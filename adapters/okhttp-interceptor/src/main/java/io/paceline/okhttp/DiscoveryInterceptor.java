@@ -1,15 +1,17 @@
 package io.paceline.okhttp;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.adapter.ServiceChoosers;
-import io.paceline.catalog.adapter.ServiceUrls;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceHosts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -20,6 +22,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -37,6 +40,12 @@ import org.jspecify.annotations.Nullable;
  * whose URL does not name a service are not changed.
  *
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
+ * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
+ * host. To give a single request a hash key or a filter, add a {@link Routing} as its tag; with
+ * Retrofit, declare a parameter {@code @Tag Routing}.
+ *
+ * <p>It needs OkHttp 5.4 or later. With an older one, {@code install} throws an {@link
+ * IllegalStateException} that says how to change the build.
  *
  * <p>A request that could not be sent, or that waits for a silent host, goes to another instance. A
  * call without an instance fails with a {@link NoInstanceException}. See {@link ServiceChooser} for
@@ -55,14 +64,17 @@ public final class DiscoveryInterceptor {
 
   private final ServiceCatalog catalog;
   private final ServiceChoosers choosers;
+  private final ServiceHosts hosts;
   private final PooledSockets sockets = new PooledSockets();
 
   /** Not a tag of the request, which a later interceptor could lose by building a new one. */
   private final Map<Call, Delivery> deliveries = new ConcurrentHashMap<>();
 
-  private DiscoveryInterceptor(ServiceCatalog catalog, ServiceChoosers choosers) {
+  private DiscoveryInterceptor(
+      ServiceCatalog catalog, ServiceChoosers choosers, ServiceHosts hosts) {
     this.catalog = catalog;
     this.choosers = choosers;
+    this.hosts = hosts;
   }
 
   /**
@@ -86,20 +98,49 @@ public final class DiscoveryInterceptor {
       OkHttpClient.Builder client,
       ServiceCatalog catalog,
       Function<String, ServiceChooser> choosers) {
-    requireNonNull(catalog, "catalog");
-    requireNonNull(choosers, "choosers");
+    return install(client, catalog, choosers, ServiceHosts.DEFAULT);
+  }
+
+  /**
+   * Adds the interceptors to a builder, with further hosts that stand for services.
+   *
+   * @param choosers returns the chooser of a service, such as {@code paceline::service}
+   * @return the same builder
+   */
+  public static OkHttpClient.Builder install(
+      OkHttpClient.Builder client,
+      ServiceCatalog catalog,
+      Function<String, ServiceChooser> choosers,
+      ServiceHosts hosts) {
+    requireSupportedVersion();
     DiscoveryInterceptor discovery =
-        new DiscoveryInterceptor(catalog, new ServiceChoosers(choosers));
+        new DiscoveryInterceptor(
+            requireNonNull(catalog, "catalog"),
+            new ServiceChoosers(requireNonNull(choosers, "choosers")),
+            requireNonNull(hosts, "hosts"));
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 
+  /** OkHttp 4 has another artifact name than 5, so Maven keeps both, and the first one wins. */
+  private static void requireSupportedVersion() {
+    try {
+      Interceptor.Chain.class.getMethod("withDns", Dns.class);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException(
+          "okhttp-interceptor needs OkHttp 5.4 or later, but an older one comes first on the class"
+              + " path; import com.squareup.okhttp3:okhttp-bom 5.4.0 or later, or exclude"
+              + " com.squareup.okhttp3:okhttp from the dependency that brings it, such as Retrofit",
+          e);
+    }
+  }
+
   private Response onCall(Interceptor.Chain chain) throws IOException {
-    HttpUrl url = chain.request().url();
-    if (!namesService(url)) {
+    String service = serviceOf(chain.request().url()).orElse(null);
+    if (service == null) {
       return chain.proceed(chain.request());
     }
     long begunNanos = System.nanoTime();
-    CallAttempt next = begin(url.host());
+    CallAttempt next = begin(service, chain.request());
     while (true) {
       try (CallAttempt attempt = next) {
         Delivery delivery = new Delivery(attempt);
@@ -129,25 +170,20 @@ public final class DiscoveryInterceptor {
     }
   }
 
-  /** Only a call without an instance waits for an answer that the catalog expects. */
-  private CallAttempt begin(String service) throws IOException {
+  private CallAttempt begin(String service, Request request) throws IOException {
     try {
-      if (choosers.selection(service).isEmpty()) {
-        catalog.load(service).get();
-      }
-      ServiceChooser chooser = choosers.chooser(service);
-      return chooser.choose().orElseThrow(chooser::noInstance).begin();
-    } catch (IllegalStateException closed) { // OkHttp would let it end a thread of its dispatcher
-      throw new IOException("could not call " + service + ": " + closed.getMessage(), closed);
+      choosers.loaded(service, catalog).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);
     } catch (ExecutionException e) {
       throw new IOException("could not load " + service, e.getCause());
     }
+    return choosers.begin(service, requireNonNullElse(request.tag(Routing.class), Routing.DEFAULT));
   }
 
   private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {
+    delivery.attempt.setProxied(false);
     delivery.attempt.watch(delivery::abort);
     ServiceEntry instance = delivery.attempt.entry();
     if (instance.port() == 0) {
@@ -157,7 +193,7 @@ public final class DiscoveryInterceptor {
     HttpUrl url = original.url().newBuilder().port(instance.port()).build();
     Request request = original.newBuilder().url(url).build();
     Interceptor.Chain toInstance =
-        chain
+        ServerNameSockets.install(chain)
             .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
             .withProxy(Proxy.NO_PROXY) // a proxy would resolve the service's name itself
             .withSocketFactory(new AttemptSockets(chain.getSocketFactory(), delivery::onNewSocket));
@@ -189,12 +225,12 @@ public final class DiscoveryInterceptor {
   }
 
   /** OkHttp would follow a redirect to the service's name at the instance's port 80. */
-  private static Response withRedirectToSameInstance(Response response) {
+  private Response withRedirectToSameInstance(Response response) {
     HttpUrl url = response.request().url();
     String location = response.isRedirect() ? response.header("Location") : null;
     HttpUrl target = location == null ? null : url.resolve(location);
     if (target == null
-        || !namesService(target)
+        || serviceOf(target).isEmpty()
         || !target.host().equals(url.host())
         || !target.scheme().equals(url.scheme())) {
       return response;
@@ -213,8 +249,8 @@ public final class DiscoveryInterceptor {
     return Thread.currentThread().isInterrupted() || (call.isCanceled() && !isLate);
   }
 
-  private static boolean namesService(HttpUrl url) {
-    return ServiceUrls.namesService(url.scheme(), url.host(), url.port());
+  private Optional<String> serviceOf(HttpUrl url) {
+    return hosts.serviceOf(url.scheme(), url.host(), url.port());
   }
 
   /** An attempt and its sockets. OkHttp may connect on another thread than that of the call. */

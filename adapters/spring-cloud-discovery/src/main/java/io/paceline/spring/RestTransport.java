@@ -124,7 +124,7 @@ final class RestTransport implements ClientHttpRequestExecution {
       return false;
     }
     try {
-      field.set(request, new AttemptHttpClient(client, attempt));
+      field.set(request, new AttemptHttpClient(client, attempt, request.getURI().getHost()));
       return true;
     } catch (IllegalAccessException e) {
       return false; // the JVM forbids changing a final field

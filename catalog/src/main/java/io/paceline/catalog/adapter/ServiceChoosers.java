@@ -2,10 +2,15 @@ package io.paceline.catalog.adapter;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +47,34 @@ public final class ServiceChoosers {
   /** The {@linkplain ServiceChooser#selection selection} of a name's chooser. */
   public Selection selection(String name) {
     return chooser(name).selection();
+  }
+
+  /**
+   * Begins the first attempt of a call.
+   *
+   * @throws IOException if there is no instance, or the catalog is closed
+   */
+  public CallAttempt begin(String name, Routing routing) throws IOException {
+    try {
+      ServiceChooser chooser = chooser(name);
+      return chooser.choose(routing).orElseThrow(() -> chooser.noInstance(routing)).begin();
+    } catch (IllegalStateException closed) {
+      throw new IOException("could not call " + name + ": " + closed.getMessage(), closed);
+    }
+  }
+
+  /**
+   * Returns a future that completes when a call can begin. Only a call without an instance waits,
+   * for an answer that the catalog expects. If the catalog is closed, {@link #begin} reports that.
+   */
+  public CompletableFuture<Void> loaded(String name, ServiceCatalog catalog) {
+    try {
+      return selection(name).isEmpty()
+          ? catalog.load(name)
+          : CompletableFuture.completedFuture(null);
+    } catch (IllegalStateException closed) {
+      return CompletableFuture.completedFuture(null);
+    }
   }
 
   private synchronized @Nullable ServiceChooser get(String name) {

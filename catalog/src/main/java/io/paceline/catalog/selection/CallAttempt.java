@@ -1,10 +1,11 @@
 package io.paceline.catalog.selection;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.HostProbe.Answer;
+import io.paceline.catalog.probe.PortProbe.Answer;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
@@ -68,6 +69,7 @@ public final class CallAttempt implements AutoCloseable {
   private @Nullable CallAttempt successor; // begun when this one was given up, until retry()
 
   private volatile boolean isRetryDenied;
+  private volatile @Nullable Boolean isProxied; // null if the client does not tell
 
   /**
    * Begins an attempt.
@@ -84,6 +86,15 @@ public final class CallAttempt implements AutoCloseable {
   /** The instance to call. */
   public ServiceEntry entry() {
     return chosen.entry();
+  }
+
+  /**
+   * Records whether the client reaches the instance through a proxy. If it does, the host is not
+   * probed, because a direct connection would prove nothing. Without this call, the JVM's default
+   * {@link java.net.ProxySelector} decides.
+   */
+  public void setProxied(boolean value) {
+    isProxied = value;
   }
 
   /**
@@ -129,7 +140,7 @@ public final class CallAttempt implements AutoCloseable {
    */
   public void handOver() throws ConnectException {
     stopWatching();
-    if (!chosen.host().wasHeardRecently() && chosen.host().probe() == Answer.NONE) {
+    if (!chosen.host().wasHeardRecently() && canProbe() && chosen.host().probe() == Answer.NONE) {
       giveUpIfReplaceable();
     }
     if (isGivenUp()) {
@@ -147,7 +158,7 @@ public final class CallAttempt implements AutoCloseable {
    */
   public void handOverWithoutRetry() throws ConnectException {
     stopWatching();
-    if (chosen.host().probe() != Answer.ACCEPTED) {
+    if (canProbe() && chosen.host().probe() != Answer.ACCEPTED) {
       giveUpIfReplaceable();
     }
     if (!markSent()) {
@@ -183,7 +194,7 @@ public final class CallAttempt implements AutoCloseable {
    * <p>A watched attempt is unsent until it is marked, whatever the failure is. After {@link
    * #handOver}, it is unsent only if the failure or one of its causes is a failed TLS handshake, or
    * is {@linkplain CallOutcome#ofFailure a failure to connect} that a probe of the instance
-   * confirms. This method blocks for that probe.
+   * confirms, if the instance can be probed. This method blocks for that probe.
    */
   public void fail(Throwable failure) {
     synchronized (this) {
@@ -197,7 +208,7 @@ public final class CallAttempt implements AutoCloseable {
     } else if (connectFailure == null) {
       end(CallOutcome.NO_RESPONSE);
     } else if (connectFailure instanceof SSLException
-        || (!isSent() && chosen.host().probe() != Answer.ACCEPTED)) {
+        || (!isSent() && (!canProbe() || chosen.host().probe() != Answer.ACCEPTED))) {
       end(CallOutcome.CONNECT_FAILURE);
     } else {
       end(CallOutcome.CANCELLED); // a second connection failed, perhaps to a redirect's target
@@ -219,27 +230,18 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Begins the call's next attempt, at an instance that it has not tried.
+   * Begins the call's next attempt, at an instance that it has not tried and that its {@link
+   * Routing} allows.
    *
    * @return absent unless this attempt was given up or ended with a {@linkplain
    *     CallOutcome#CONNECT_FAILURE connect failure}, such an instance exists, and the service's
    *     retry budget allows it: 10 retries a second plus 20 % of the calls, over about 10 s
    */
   public Optional<CallAttempt> retry() {
-    return retry("");
-  }
-
-  /** Like {@link #retry()}, for a request with a key; see {@link Strategy#rendezvousHash}. */
-  public Optional<CallAttempt> retry(String key) {
     if (!isGivenUp()) {
       return Optional.empty();
     }
-    Optional<CallAttempt> reserved = takeSuccessor();
-    if (reserved.isPresent() && key.isEmpty()) {
-      return reserved;
-    }
-    reserved.ifPresent(CallAttempt::close); // it was chosen without the key
-    return chosen.chooser().retry(this, key);
+    return takeSuccessor().or(() -> chosen.chooser().retry(this, chosen.routing()));
   }
 
   /** Whether this attempt or an earlier one of the call went to the instance. */
@@ -251,6 +253,11 @@ public final class CallAttempt implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  private boolean canProbe() {
+    return chosen.host().isPossible()
+        && !requireNonNullElseGet(isProxied, chosen.host()::hasDefaultProxy);
   }
 
   private synchronized void lookLater() {
@@ -274,12 +281,12 @@ public final class CallAttempt implements AutoCloseable {
       return;
     }
     Identity identity = Identity.of(entry());
-    Selection selection = chosen.chooser().selection();
+    Selection selection = chosen.chooser().selection(chosen.routing());
     if (selection.isEmpty()) {
-      abortIfWatched(chosen.chooser().noInstance(), null);
+      abortIfWatched(chosen.chooser().noInstance(chosen.routing()), null);
     } else if (selection.entries().stream().map(Identity::of).noneMatch(identity::equals)) {
       reserveRetry().ifPresent(next -> abortIfWatched(withdrawn(), next));
-    } else if (chosen.host().isKnownToBeSilent()) {
+    } else if (canProbe() && chosen.host().isKnownToBeSilent()) {
       report(CallOutcome.CONNECT_FAILURE);
       reserveRetry().ifPresent(next -> abortIfWatched(unreachable(), next));
     }
@@ -313,10 +320,12 @@ public final class CallAttempt implements AutoCloseable {
    * because its host may only have lost a packet. The retry budget is asked once.
    */
   private Optional<CallAttempt> reserveRetry() {
-    if (isRetryDenied || chosen.chooser().selection().entries().stream().allMatch(this::hasTried)) {
+    if (isRetryDenied
+        || chosen.chooser().selection(chosen.routing()).entries().stream()
+            .allMatch(this::hasTried)) {
       return Optional.empty();
     }
-    Optional<CallAttempt> next = chosen.chooser().retry(this, "");
+    Optional<CallAttempt> next = chosen.chooser().retry(this, chosen.routing());
     isRetryDenied = next.isEmpty();
     return next;
   }

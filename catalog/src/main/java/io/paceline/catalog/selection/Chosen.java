@@ -4,8 +4,8 @@ import io.paceline.catalog.ServiceEntry;
 import java.util.Optional;
 
 /**
- * An instance that a {@link ServiceChooser} chose. All calls to one instance share one object. Safe
- * for use by many threads.
+ * An instance that a {@link ServiceChooser} chose. Calls without a {@link Routing} share one object
+ * for each instance. Safe for use by many threads.
  */
 public final class Chosen {
   /** Made once, so that choosing allocates nothing. */
@@ -15,12 +15,28 @@ public final class Chosen {
   private final ServiceEntry entry;
   private final InstanceLoad load;
   private final HostProbe host;
+  private final Routing routing;
 
   Chosen(ServiceChooser chooser, ServiceEntry entry, InstanceLoad load) {
+    this(
+        chooser,
+        entry,
+        load,
+        new HostProbe(entry, () -> chooser.probeTimeout(entry)),
+        Routing.DEFAULT);
+  }
+
+  private Chosen(
+      ServiceChooser chooser,
+      ServiceEntry entry,
+      InstanceLoad load,
+      HostProbe host,
+      Routing routing) {
     this.chooser = chooser;
     this.entry = entry;
     this.load = load;
-    this.host = new HostProbe(entry, () -> chooser.probeTimeout(entry));
+    this.host = host;
+    this.routing = routing;
   }
 
   /** The instance. */
@@ -34,6 +50,15 @@ public final class Chosen {
    */
   public CallAttempt begin() {
     return chooser.begin(this);
+  }
+
+  /** Returns this instance as the choice for a call with the given routing. */
+  Chosen with(Routing value) {
+    return value.equals(routing) ? this : new Chosen(chooser, entry, load, host, value);
+  }
+
+  Routing routing() {
+    return routing;
   }
 
   ServiceChooser chooser() {

@@ -2,30 +2,22 @@ package io.paceline.catalog.selection;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.probe.PortProbe;
+import io.paceline.catalog.probe.PortProbe.Answer;
 import io.paceline.concurrent.SharedThreads;
-import java.io.IOException;
 import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.net.ProxySelector;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether an instance can be reached, by opening a TCP connection and resetting it, as
- * HAProxy's health check does. The kernels complete that handshake. So a busy instance, or a caller
- * that is still loading classes, is not mistaken for a silent host. Safe for use by many threads.
+ * What one caller knows about whether an instance's host answers: from responses, and from {@link
+ * PortProbe}. Safe for use by many threads.
  */
 final class HostProbe {
-  /** How the instance's host answered. */
-  enum Answer {
-    ACCEPTED,
-    /** The port is closed or is no TCP port, or there is no route to the address. */
-    REFUSED,
-    NONE
-  }
-
   /** How long a response or an answer counts as current, which limits the rate of probes. */
   private static final long VALID_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -52,21 +44,31 @@ final class HostProbe {
     return System.nanoTime() - heardNanos < VALID_NANOS;
   }
 
+  /** Returns whether probes are on, and the instance uses TCP: a firewall may drop it otherwise. */
+  boolean isPossible() {
+    return instance.instance().transport() == Transport.TCP && !timeout.get().isZero();
+  }
+
+  /** Returns whether the JVM's settings name a proxy for HTTP or HTTPS to the instance. */
+  boolean hasDefaultProxy() {
+    ProxySelector proxies = ProxySelector.getDefault();
+    try {
+      return proxies != null
+          && Stream.of("http", "https")
+              .flatMap(scheme -> proxies.select(instance.uri(scheme)).stream())
+              .anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT);
+    } catch (IllegalArgumentException e) {
+      return false; // no URL can have this address
+    }
+  }
+
   /** Probes on this thread. */
   Answer probe() {
-    if (instance.instance().transport() != Transport.TCP) {
-      return Answer.REFUSED; // a firewall may drop TCP to the port of a working instance
-    }
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.setSoLinger(true, 0); // leaves no port in TIME_WAIT
-      socket.connect(instance.socketAddress(), (int) timeout.get().toMillis());
+    Answer answer = PortProbe.probe(instance.socketAddress(), timeout.get());
+    if (answer == Answer.ACCEPTED) {
       onHeard();
-      return Answer.ACCEPTED;
-    } catch (SocketTimeoutException e) {
-      return Answer.NONE;
-    } catch (IOException e) {
-      return Answer.REFUSED;
     }
+    return answer;
   }
 
   /**

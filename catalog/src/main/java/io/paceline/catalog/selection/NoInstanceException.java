@@ -13,7 +13,7 @@ public final class NoInstanceException extends ConnectException {
     UNKNOWN,
     /** The service has no instances. */
     ABSENT,
-    /** The service has instances, but each is unhealthy, drained or excluded by the filter. */
+    /** The service has instances, but each is unhealthy, drained or excluded by a filter. */
     NONE_ELIGIBLE
   }
 
@@ -24,7 +24,8 @@ public final class NoInstanceException extends ConnectException {
     this.reason = reason;
   }
 
-  static NoInstanceException of(String service, Freshness freshness, int registered) {
+  static NoInstanceException of(
+      String service, Freshness freshness, int registered, Routing routing) {
     if (!freshness.isCurrent()) {
       return new NoInstanceException(
           Reason.UNKNOWN, "the instances of " + service + " are not known: " + freshness.reason());
@@ -32,9 +33,15 @@ public final class NoInstanceException extends ConnectException {
     if (registered == 0) {
       return new NoInstanceException(Reason.ABSENT, "the catalog has no service " + service);
     }
+    String filter = routing.required == null ? "" : " that matches the call's filter";
     return new NoInstanceException(
         Reason.NONE_ELIGIBLE,
-        "the catalog has no healthy instance of " + service + " (" + registered + " registered)");
+        "the catalog has no healthy instance of "
+            + service
+            + filter
+            + " ("
+            + registered
+            + " registered)");
   }
 
   /** Why there was no instance. */

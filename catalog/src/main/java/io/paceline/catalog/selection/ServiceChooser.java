@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Chooses instances of one service (client-side load balancing). It reads the catalog on each
  * choice, so it needs no subscription and no closing. While the service's view is unchanged, a
- * choice costs a few reads and allocates nothing. Safe for use by many threads.
+ * choice without a {@link Routing} costs a few reads and allocates nothing. Safe for use by many
+ * threads.
  *
  * <pre>{@code
  * String greeting = chooser.call(instance -> fetch(instance.uri("http")));
@@ -102,16 +104,20 @@ public final class ServiceChooser {
    * @param anywhere the freshness of all sources that could have the service
    * @param origin of the selected instances; null if there are none
    * @param isKept whether they are from an earlier view
+   * @param unfiltered the candidates for a call without a filter
+   * @param byIdentity has each instance that was a candidate, so that its calls share their probes
    */
   private record State(
       ServiceView view,
       Freshness anywhere,
       @Nullable Origin origin,
       boolean isKept,
-      Selection selection,
-      List<Chosen> chosen,
-      Observed observed)
-      implements Loads {
+      Candidates unfiltered,
+      Map<Identity, Chosen> byIdentity,
+      Observed observed) {}
+
+  /** A selection, with its instances in the same order. */
+  private record Candidates(Selection selection, List<Chosen> chosen) implements Loads {
     @Override
     public double cost(int index, long nowNanos) {
       return chosen.get(index).load().cost(nowNanos);
@@ -178,6 +184,7 @@ public final class ServiceChooser {
   private final RetryBudget retryBudget;
   private final ServiceBaseline baseline;
   private final AtomicLong turn;
+  private final AtomicLong filteredCalls;
   private final AtomicLong ejectionChanges = new AtomicLong();
 
   private volatile @Nullable State state;
@@ -194,6 +201,7 @@ public final class ServiceChooser {
     this.baseline = new ServiceBaseline(now);
     // Callers that start together must not all begin with the same instance.
     this.turn = new AtomicLong(StableHash.mix(StableHash.of(settings.caller) + now) >>> 32);
+    this.filteredCalls = new AtomicLong(turn.get());
     catalog.load(service);
   }
 
@@ -209,8 +217,9 @@ public final class ServiceChooser {
    * is never sent again. An interrupt or an unchecked exception ejects nothing.
    *
    * <p>A call does not wait for a silent host. Unless the instance has responded within the last
-   * second, this method first opens a TCP connection to it. If that gets no answer within 250 ms,
-   * the call goes to another instance. An instance that uses UDP is not probed.
+   * second, this method first opens a TCP connection to it. If that gets no answer {@linkplain
+   * Builder#probeTimeout in time}, the call goes to another instance. An instance that uses UDP, or
+   * for which the JVM has an HTTP proxy, is not probed.
    *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
    * to a second. It sets no other time limit, so give the call a timeout.
@@ -232,12 +241,19 @@ public final class ServiceChooser {
    */
   public <T extends @Nullable Object> T call(Call<T> call, Function<? super T, CallOutcome> outcome)
       throws IOException, InterruptedException {
+    return call(Routing.DEFAULT, call, outcome);
+  }
+
+  /** Like {@link #call(Call, Function)}, for a call with a hash key or a filter. */
+  public <T extends @Nullable Object> T call(
+      Routing routing, Call<T> call, Function<? super T, CallOutcome> outcome)
+      throws IOException, InterruptedException {
     requireNonNull(call, "call");
     requireNonNull(outcome, "outcome");
     if (selection().isEmpty()) {
       awaitLoad();
     }
-    CallAttempt next = choose().orElseThrow(this::noInstance).begin();
+    CallAttempt next = choose(routing).orElseThrow(() -> noInstance(routing)).begin();
     while (true) {
       try (CallAttempt attempt = next) {
         try {
@@ -269,57 +285,99 @@ public final class ServiceChooser {
    * Selection#isUnknown}.
    */
   public Optional<Chosen> choose() {
-    return choose("");
+    return choose(Routing.DEFAULT);
   }
 
-  /** An instance for a request with this key; see {@link Strategy#rendezvousHash}. */
-  public Optional<Chosen> choose(String key) {
-    State now = state();
-    if (now.selection.isEmpty()) {
+  /** Like {@link #choose()}, for a call with a hash key or a filter. Its retries keep them. */
+  public Optional<Chosen> choose(Routing routing) {
+    Candidates all = candidates(state(), routing);
+    if (all.selection.isEmpty()) {
       return Optional.empty();
     }
-    return now.chosen.get(pick(now.selection.shares(), now, key)).present;
+    return all.chosen.get(pick(all.selection.shares(), all, routing)).with(routing).present;
   }
 
   /**
-   * Like {@link #choose(String)}, among the eligible instances that the caller can use at this
+   * Like {@link #choose(Routing)}, among the selected instances that the caller can use at this
    * moment, such as those that it is connected to.
    */
-  public Optional<Chosen> choose(String key, Predicate<? super ServiceEntry> isUsable) {
-    State now = state();
-    if (now.selection.isEmpty()) {
+  public Optional<Chosen> choose(Routing routing, Predicate<? super ServiceEntry> isUsable) {
+    Candidates all = candidates(state(), routing);
+    if (all.selection.isEmpty()) {
       return Optional.empty();
     }
+    Shares shares = all.selection.shares();
     Loads ifUsable =
         (i, nanos) ->
-            isUsable.test(now.chosen.get(i).entry())
-                ? now.cost(i, nanos)
+            isUsable.test(all.chosen.get(i).entry())
+                ? all.cost(i, nanos)
                 : Double.POSITIVE_INFINITY;
-    Chosen first = now.chosen.get(pick(now.selection.shares(), ifUsable, key));
+    Chosen first = all.chosen.get(pick(shares, ifUsable, routing));
     if (isUsable.test(first.entry())) {
-      return first.present;
+      return first.with(routing).present;
     }
-    // The strategy ignores the loads, or no instance is usable.
+    // The pick ignored the loads, or no instance is usable.
     int[] usable =
-        IntStream.range(0, now.chosen.size())
-            .filter(i -> isUsable.test(now.chosen.get(i).entry()))
+        IntStream.range(0, all.chosen.size())
+            .filter(i -> isUsable.test(all.chosen.get(i).entry()))
             .toArray();
     if (usable.length == 0) {
       return Optional.empty();
     }
-    int index =
-        pick(now.selection.shares().only(usable), (i, nanos) -> now.cost(usable[i], nanos), key);
-    return now.chosen.get(usable[index]).present;
+    int index = pick(shares.only(usable), (i, nanos) -> all.cost(usable[i], nanos), routing);
+    return all.chosen.get(usable[index]).with(routing).present;
   }
 
-  private int pick(Shares shares, Loads loads, String key) {
-    return strategy.choose(shares, turn, loads, settings.nanoTime.getAsLong(), key);
+  private int pick(Shares shares, Loads loads, Routing routing) {
+    if (routing.hasKey()) {
+      return shares.rendezvous(StableHash.of(routing.key));
+    }
+    // If calls with different filters alternated on one counter, each would skip some instances.
+    AtomicLong turns =
+        routing.hasFilter()
+            ? new AtomicLong(StableHash.mix(filteredCalls.getAndIncrement()) >>> 32)
+            : turn;
+    return strategy.choose(shares, turns, loads, settings.nanoTime.getAsLong());
   }
 
-  /** The error for a call that got no instance. It says why. */
+  /** A call's filter needs a selection of its own, because it applies before zones and subsets. */
+  private Candidates candidates(State now, Routing routing) {
+    Origin origin = now.origin;
+    if (!routing.hasFilter() || origin == null) {
+      return now.unfiltered;
+    }
+    Predicate<ServiceEntry> allowed = entry -> settings.filter.test(entry) && routing.allows(entry);
+    if (routing.preferred != null) {
+      Selection preferred = select(origin, allowed.and(routing.preferred), now.observed);
+      // A selection has ejected or draining instances only as a last resort.
+      if (preferred.entries().stream()
+          .anyMatch(it -> !now.observed.isEjected(it) && it.instance().drainingUntil().isEmpty())) {
+        return candidates(preferred, now.byIdentity, now.observed);
+      }
+    }
+    return candidates(select(origin, allowed, now.observed), now.byIdentity, now.observed);
+  }
+
+  private Candidates candidates(
+      Selection selection, Map<Identity, Chosen> byIdentity, Observed observed) {
+    List<Chosen> chosen = new ArrayList<>(selection.size());
+    for (ServiceEntry entry : selection.entries()) {
+      chosen.add(
+          byIdentity.computeIfAbsent(
+              Identity.of(entry), unused -> new Chosen(this, entry, observed.load(entry))));
+    }
+    return new Candidates(selection, chosen);
+  }
+
+  /** Returns the error for a call that got no instance. It says why. */
   public NoInstanceException noInstance() {
+    return noInstance(Routing.DEFAULT);
+  }
+
+  /** Like {@link #noInstance()}, for a call with the given routing. */
+  public NoInstanceException noInstance(Routing routing) {
     State now = state();
-    return NoInstanceException.of(service, now.anywhere, now.view.entries().size());
+    return NoInstanceException.of(service, now.anywhere, now.view.entries().size(), routing);
   }
 
   /**
@@ -356,7 +414,12 @@ public final class ServiceChooser {
 
   /** The currently eligible instances that are not ejected, their shares and their freshness. */
   public Selection selection() {
-    return state().selection;
+    return state().unfiltered.selection;
+  }
+
+  /** Like {@link #selection()}, for a call with the given routing. */
+  public Selection selection(Routing routing) {
+    return candidates(state(), routing).selection;
   }
 
   /** Returns whether this chooser has ejected the instance, because calls to it failed. */
@@ -366,10 +429,14 @@ public final class ServiceChooser {
   }
 
   /**
-   * How long a host may take to accept a connection before it counts as silent. The local value is
-   * the Connection Attempt Delay of RFC 8305. A linked datacenter may be on another continent.
+   * How long a host may take to accept a connection before it counts as silent; zero if hosts are
+   * not probed. The local default is the Connection Attempt Delay of RFC 8305. A linked datacenter
+   * may be on another continent.
    */
   Duration probeTimeout(ServiceEntry entry) {
+    if (settings.probeTimeout != null) {
+      return settings.probeTimeout;
+    }
     boolean isRemote = catalog.snapshot().remote(entry.node().datacenter()).isPresent();
     return Duration.ofMillis(isRemote ? 1_000 : 250);
   }
@@ -380,11 +447,11 @@ public final class ServiceChooser {
     return new CallAttempt(chosen, now, null);
   }
 
-  Optional<CallAttempt> retry(CallAttempt failed, String key) {
+  Optional<CallAttempt> retry(CallAttempt failed, Routing routing) {
     long now = settings.nanoTime.getAsLong();
     Chosen next;
     try {
-      next = choose(key, entry -> !failed.hasTried(entry)).orElse(null);
+      next = choose(routing, entry -> !failed.hasTried(entry)).orElse(null);
     } catch (IllegalStateException closed) {
       return Optional.empty(); // the call ends with its own failure
     }
@@ -409,7 +476,7 @@ public final class ServiceChooser {
     Ejection.Change change = chosen.load().end(attempt, outcome, beganNanos, now);
     if (change == Ejection.Change.RETURNED) {
       // All were ejected, so the fault was probably a shared one. This one must not get all calls.
-      requireNonNull(state).chosen.forEach(inUse -> inUse.load().readmit(now));
+      peersOf(chosen).forEach(peer -> peer.load().readmit(now));
     }
     if (change != Ejection.Change.NONE) {
       ejectionChanges.incrementAndGet();
@@ -429,6 +496,15 @@ public final class ServiceChooser {
     if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
       catalog.source().requestProbe(chosen.entry());
     }
+  }
+
+  /** Returns the instances that this one was chosen among, while all of them were ejected. */
+  private List<Chosen> peersOf(Chosen chosen) {
+    State last = requireNonNull(state);
+    Routing routing = chosen.routing();
+    return routing.required == null
+        ? last.unfiltered.chosen
+        : last.byIdentity.values().stream().filter(it -> routing.allows(it.entry())).toList();
   }
 
   private void tell(Consumer<ChooserListener> event) {
@@ -480,7 +556,7 @@ public final class ServiceChooser {
   @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
   private boolean isCurrent(
       State last, ServiceView view, Freshness anywhere, CatalogSnapshot snapshot) {
-    long validUntil = last.selection.validUntilEpochMillis();
+    long validUntil = last.unfiltered.selection.validUntilEpochMillis();
     return (last.view == view || (last.view.isEmpty() && view.isEmpty()))
         && last.anywhere.equals(anywhere)
         && (!last.isKept || requireNonNull(last.origin).isUnknownIn(snapshot))
@@ -502,7 +578,7 @@ public final class ServiceChooser {
     }
     Origin origin = shown;
     Observed observed = observe(shown.view, last);
-    Selection selection = select(shown, observed);
+    Selection selection = select(shown, settings.filter, observed);
     boolean isKept = false;
     if (selection.isEmpty()) {
       Origin before = last == null ? null : last.origin;
@@ -511,19 +587,18 @@ public final class ServiceChooser {
       if (origin != null) {
         isKept = true;
         observed = observe(origin.view, last);
-        selection = select(origin, observed);
+        selection = select(origin, settings.filter, observed);
       }
       selection = selection.withFreshness(anywhere);
     }
-    List<Chosen> chosen = new ArrayList<>(selection.size());
-    for (ServiceEntry entry : selection.entries()) {
-      chosen.add(new Chosen(this, entry, observed.load(entry)));
-    }
-    State renewed = new State(shown.view, anywhere, origin, isKept, selection, chosen, observed);
+    Map<Identity, Chosen> byIdentity = new ConcurrentHashMap<>();
+    Candidates unfiltered = candidates(selection, byIdentity, observed);
+    State renewed =
+        new State(shown.view, anywhere, origin, isKept, unfiltered, byIdentity, observed);
     if (last != null) {
-      keepTurn(last.chosen, chosen);
+      keepTurn(last.unfiltered.chosen, unfiltered.chosen);
     }
-    baseline.instances(chosen.size());
+    baseline.instances(selection.size());
     state = renewed;
     return renewed;
   }
@@ -545,15 +620,13 @@ public final class ServiceChooser {
     }
   }
 
-  private Selection select(Origin origin, Observed observed) {
+  private Selection select(
+      Origin origin, Predicate<? super ServiceEntry> filter, Observed observed) {
     // Round trips are known by node name, which is unique only in the local datacenter.
     RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
     Shares shares =
         Selector.select(
-            origin.view.select(settings.filter),
-            policy,
-            settings.context(roundTrips),
-            observed::isEjected);
+            origin.view.select(filter), policy, settings.context(roundTrips), observed::isEjected);
     long validUntil = shares.validUntilEpochMillis();
     if (observed.validNanos > 0) {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1;
@@ -594,6 +667,7 @@ public final class ServiceChooser {
     private Predicate<? super ServiceEntry> filter = entry -> true;
     private IntFunction<CallOutcome> httpOutcomes = CallOutcome::ofHttpStatus;
     private boolean ejection = true;
+    private @Nullable Duration probeTimeout;
     private final List<ChooserListener> listeners = new ArrayList<>();
     private String caller = "";
     private String zone = "";
@@ -613,6 +687,7 @@ public final class ServiceChooser {
       copy.filter = filter;
       copy.httpOutcomes = httpOutcomes;
       copy.ejection = ejection;
+      copy.probeTimeout = probeTimeout;
       copy.listeners.addAll(listeners);
       copy.caller = caller;
       copy.zone = zone;
@@ -687,6 +762,19 @@ public final class ServiceChooser {
      */
     public Builder ejection(boolean value) {
       ejection = value;
+      return this;
+    }
+
+    /**
+     * Sets how long a host may take to accept a TCP connection before it counts as silent, so that
+     * an unsent call leaves it. The default is 250 ms, or 1 s in a linked datacenter. Set it above
+     * the longest round trip of your network. Zero turns the probes off: a call then waits for a
+     * silent host until its client's connect timeout.
+     *
+     * @throws IllegalArgumentException if the value is negative
+     */
+    public Builder probeTimeout(Duration value) {
+      probeTimeout = Arguments.notNegative("probeTimeout", value);
       return this;
     }
 

@@ -1,7 +1,6 @@
 package io.paceline.catalog.selection;
 
 import io.paceline.catalog.eligibility.Shares;
-import io.paceline.hash.StableHash;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -9,14 +8,15 @@ import java.util.random.RandomGenerator;
 
 /**
  * How a {@link ServiceChooser} picks one of the eligible instances. A strategy is safe for use by
- * many threads and allocates nothing. Several choosers may share one.
+ * many threads and allocates nothing. Several choosers may share one. A call that has a {@linkplain
+ * Routing#key hash key} does not use the strategy.
  */
 public final class Strategy {
   /** The golden ratio as a fraction of 2^64. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
   private interface Rule {
-    int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos, String key);
+    int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
   }
 
   private final Rule rule;
@@ -31,15 +31,14 @@ public final class Strategy {
    * @param shares not empty
    * @param turn the position of the chooser in its round robin; not negative
    * @param loads what the caller observed
-   * @param key the request's routing key; only {@link #rendezvousHash} uses it
    */
-  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos, String key) {
-    return rule.choose(shares, turn, loads, nowNanos, key);
+  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos) {
+    return rule.choose(shares, turn, loads, nowNanos);
   }
 
   /** Weighted round robin: in any sequence of choices, each instance stays close to its share. */
   public static Strategy roundRobin() {
-    return new Strategy((shares, turn, loads, now, key) -> ownerOf(turn.getAndIncrement(), shares));
+    return new Strategy((shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares));
   }
 
   /** Weighted random selection. Best for callers that make few calls. */
@@ -48,7 +47,7 @@ public final class Strategy {
   }
 
   static Strategy randomWeighted(Supplier<? extends RandomGenerator> random) {
-    return new Strategy((shares, turn, loads, now, key) -> shares.at(random.get().nextDouble()));
+    return new Strategy((shares, turn, loads, now) -> shares.at(random.get().nextDouble()));
   }
 
   /**
@@ -58,12 +57,7 @@ public final class Strategy {
    * knows only the calls that are reported; see {@link Chosen#begin}.
    */
   public static Strategy leastLoaded() {
-    return new Strategy((shares, turn, loads, now, key) -> cheapest(shares, turn, loads, now));
-  }
-
-  /** Every caller maps the same key to the same instance while that instance is available. */
-  public static Strategy rendezvousHash() {
-    return new Strategy((shares, turn, loads, now, key) -> shares.rendezvous(StableHash.of(key)));
+    return new Strategy((shares, turn, loads, now) -> cheapest(shares, turn, loads, now));
   }
 
   /**

@@ -32,7 +32,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -635,16 +638,86 @@ class ServiceChooserTest {
   }
 
   @Test
-  void rendezvous_hashing_uses_the_given_key() {
-    for (int i = 0; i < 10; i++) {
-      catalog.put(on("n" + i));
+  void a_key_keeps_its_instance_while_another_one_goes() {
+    ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e", "f");
+    Routing key = Routing.key("order-42");
+    Set<String> owner = chosenNodes(chooser, key);
+    catalog.deregister(owner.contains("a") ? "b" : "a");
+    assertThat(chosenNodes(chooser, key)).hasSize(1).isEqualTo(owner);
+    assertThat(chosenNodes(chooser, Routing.key(""))).hasSize(5);
+  }
+
+  @Test
+  void a_retry_goes_to_the_next_owner_of_the_key() {
+    ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e", "f");
+    for (int i = 0; i < 4; i++) {
+      Routing key = Routing.key("order-" + i);
+      CallAttempt failed = chooser.choose(key).orElseThrow().begin();
+      failed.end(CallOutcome.CONNECT_FAILURE);
+      try (CallAttempt retry = failed.retry().orElseThrow()) {
+        assertThat(chosenNodes(chooser, key)).containsExactly(node(retry));
+      }
     }
-    ServiceChooser chooser = chooser().strategy(Strategy.rendezvousHash()).build();
-    Chosen of42 = chooser.choose("order-42").orElseThrow();
-    catalog.deregister(of42.entry().node().name().equals("n0") ? "n1" : "n0");
-    Chosen again = chooser.choose("order-42").orElseThrow();
-    assertThat(again.entry()).isEqualTo(of42.entry());
-    assertThat(chooser.choose("order-43")).isPresent();
+  }
+
+  @Test
+  void the_filter_of_a_call_finds_an_instance_outside_the_subset() {
+    chooserOf("a", "b", "c");
+    ServiceChooser chooser =
+        chooser().policy(SelectionPolicy.builder().subsetMax(1).build()).build();
+    for (String node : List.of("a", "b", "c")) {
+      assertThat(chosenNodes(chooser, Routing.only(onNodes(node)))).containsExactly(node);
+    }
+  }
+
+  @Test
+  void the_filter_of_a_call_cannot_widen_that_of_the_chooser() {
+    chooserOf("a", "b");
+    ServiceChooser chooser = chooser().filter(onNodes("a")).build();
+    Routing onlyB = Routing.only(onNodes("b"));
+    assertThat(chooser.choose(onlyB)).isEmpty();
+    assertThat(chooser.noInstance(onlyB)).hasMessageContaining("matches the call's filter");
+    assertThat(chosenNodes(chooser, Routing.prefer(onNodes("b")))).containsExactly("a");
+  }
+
+  @Test
+  void calls_that_alternate_between_two_filters_use_all_instances() {
+    ServiceChooser chooser = chooserOf("a", "b", "c", "d");
+    Set<String> used = new TreeSet<>();
+    for (int i = 0; i < 200; i++) {
+      Routing routing = Routing.only(i % 2 == 0 ? onNodes("a", "b") : onNodes("c", "d"));
+      used.add(chooser.choose(routing).orElseThrow().entry().node().name());
+    }
+    assertThat(used).hasSize(4);
+  }
+
+  @Test
+  void ejected_instances_are_left_if_they_are_preferred_and_used_if_they_are_required() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    Routing required = Routing.only(onNodes("a", "b"));
+    Routing preferred = Routing.prefer(onNodes("a", "b"));
+    call(chooser, "a", CallOutcome.CONNECT_FAILURE);
+    assertThat(chosenNodes(chooser, preferred)).containsExactly("b");
+    call(chooser, "b", CallOutcome.CONNECT_FAILURE);
+    assertThat(chosenNodes(chooser, preferred)).containsExactly("c");
+    assertThat(chosenNodes(chooser, required)).containsExactly("a", "b");
+    assertThat(chosenNodes(chooser, required.and(Routing.prefer(onNodes("c")))))
+        .containsExactly("a", "b");
+
+    chooser.choose(required).orElseThrow().begin().end(CallOutcome.SUCCESS);
+    assertThat(chosenNodes(chooser, preferred)).containsExactly("a", "b");
+  }
+
+  private static Predicate<ServiceEntry> onNodes(String... nodes) {
+    return entry -> List.of(nodes).contains(entry.node().name());
+  }
+
+  private static Set<String> chosenNodes(ServiceChooser chooser, Routing routing) {
+    Set<String> nodes = new TreeSet<>();
+    for (int i = 0; i < 200; i++) {
+      nodes.add(chooser.choose(routing).orElseThrow().entry().node().name());
+    }
+    return nodes;
   }
 
   private ServiceChooser chooserOf(String... nodes) {
@@ -675,7 +748,7 @@ class ServiceChooserTest {
   }
 
   private static Chosen chosen(ServiceChooser chooser, String node) {
-    return chooser.choose("", entry -> entry.node().name().equals(node)).orElseThrow();
+    return chooser.choose(Routing.DEFAULT, entry -> entry.node().name().equals(node)).orElseThrow();
   }
 
   private static String node(CallAttempt attempt) {

@@ -11,6 +11,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.eligibility.SelectionContext;
 import io.paceline.catalog.eligibility.Selector;
 import io.paceline.catalog.eligibility.Shares;
+import io.paceline.hash.StableHash;
 import io.paceline.testing.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class StrategyTest {
       turn.set(first);
       List<Integer> chosen = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        chosen.add(choose(Strategy.roundRobin(), three, IDLE, ""));
+        chosen.add(choose(Strategy.roundRobin(), three, IDLE));
       }
       assertThat(chosen).as("from %s", first).containsExactlyInAnyOrder(0, 1, 2);
     }
@@ -44,7 +45,7 @@ class StrategyTest {
     Shares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
-      count[choose(Strategy.roundRobin(), selection, IDLE, "")]++;
+      count[choose(Strategy.roundRobin(), selection, IDLE)]++;
       for (int k = 0; k < 3; k++) {
         assertThat((double) count[k])
             .as("choice %s, seed %s", i, seed)
@@ -95,17 +96,16 @@ class StrategyTest {
 
   @Test
   void one_instance_is_always_the_least_loaded() {
-    assertThat(choose(Strategy.leastLoaded(), select(many(1)), (i, now) -> 9, "")).isZero();
+    assertThat(choose(Strategy.leastLoaded(), select(many(1)), (i, now) -> 9)).isZero();
   }
 
   @Test
   void rendezvous_gives_a_key_the_same_instance_and_shares_keys_by_weight() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
-    Strategy rendezvous = Strategy.rendezvousHash();
     int[] count = new int[3];
     for (int i = 0; i < 20_000; i++) {
-      int chosen = choose(rendezvous, selection, IDLE, "key-" + i);
-      assertThat(choose(rendezvous, selection, IDLE, "key-" + i)).isEqualTo(chosen);
+      int chosen = selection.rendezvous(StableHash.of("key-" + i));
+      assertThat(selection.rendezvous(StableHash.of("key-" + i))).isEqualTo(chosen);
       count[chosen]++;
     }
     assertThat(count[0] / 20_000.0).isEqualTo(0.1, offset(0.02));
@@ -117,25 +117,24 @@ class StrategyTest {
     List<ServiceEntry> ten = many(10);
     Shares before = select(ten);
     Shares after = select(ten.subList(0, 9));
-    Strategy rendezvous = Strategy.rendezvousHash();
     int moved = 0;
     for (int i = 0; i < 10_000; i++) {
-      int was = choose(rendezvous, before, IDLE, "key-" + i);
-      int is = choose(rendezvous, after, IDLE, "key-" + i);
+      int was = before.rendezvous(StableHash.of("key-" + i));
+      int is = after.rendezvous(StableHash.of("key-" + i));
       moved += was == 9 ? 1 : 0;
       assertThat(is == was || was == 9).as("key %s", i).isTrue();
     }
     assertThat(moved / 10_000.0).isEqualTo(0.1, offset(0.02));
   }
 
-  private int choose(Strategy strategy, Shares selection, Loads loads, String key) {
-    return strategy.choose(selection, turn, loads, 0, key);
+  private int choose(Strategy strategy, Shares selection, Loads loads) {
+    return strategy.choose(selection, turn, loads, 0);
   }
 
   private int[] choices(Strategy strategy, Shares selection, Loads loads) {
     int[] count = new int[selection.size()];
     for (int i = 0; i < 20_000; i++) {
-      count[choose(strategy, selection, loads, "")]++;
+      count[choose(strategy, selection, loads)]++;
     }
     return count;
   }

@@ -123,7 +123,7 @@ class ArchitectureTest {
             DescribedPredicate.describe(
                 "are in catalog/", (JavaClass type) -> folderOf(type).equals("catalog")))
         .and()
-        .doNotHaveSimpleName("HostProbe")
+        .doNotHaveSimpleName("PortProbe")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

@@ -2,6 +2,9 @@ package io.paceline.httpclient.attempt;
 
 import io.paceline.catalog.selection.CallAttempt;
 import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
@@ -26,12 +29,19 @@ import org.jspecify.annotations.Nullable;
 public final class AttemptHttpClient extends ForwardingHttpClient {
   private final HttpClient client;
   private final CallAttempt attempt;
+  private final String host;
 
-  /** Sends through the given client. The caller must end the attempt. */
-  public AttemptHttpClient(HttpClient client, CallAttempt attempt) {
+  /**
+   * Sends through the given client. The caller must end the attempt.
+   *
+   * @param host the host of the URL that the application has called. The request has the instance's
+   *     address instead, but HTTPS sends and verifies this name
+   */
+  public AttemptHttpClient(HttpClient client, CallAttempt attempt, String host) {
     super(client);
     this.client = client;
     this.attempt = attempt;
+    this.host = host;
   }
 
   @Override
@@ -43,21 +53,44 @@ public final class AttemptHttpClient extends ForwardingHttpClient {
   @Override
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
+    URI uri = request.uri();
+    boolean isSecure = "https".equalsIgnoreCase(uri.getScheme());
+    HttpClient sender = isSecure ? NamedTlsClients.of(client, host) : client;
     BodyPublisher body = new MarkingBody(request.bodyPublisher().orElseGet(BodyPublishers::noBody));
-    HttpRequest marking =
-        HttpRequest.newBuilder(request, (name, value) -> true)
-            .method(request.method(), body)
-            .build();
-    CompletableFuture<IOException> givenUp = new CompletableFuture<>();
-    attempt.watch(givenUp::complete);
-    CompletableFuture<HttpResponse<T>> exchange = client.sendAsync(marking, handler, pushes);
-    CompletableFuture<HttpResponse<T>> result = exchange.copy(); // cancelling it cancels both
-    givenUp.thenAccept(
-        reason -> {
-          result.completeExceptionally(reason);
-          exchange.cancel(true);
-        });
+    HttpRequest.Builder marking =
+        HttpRequest.newBuilder(request, (name, value) -> true).method(request.method(), body);
+
+    CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
+    attempt.setProxied(isProxied(uri));
+    attempt.watch(result::completeExceptionally);
+    (isSecure ? NamedTlsClients.withIpAddress(uri) : CompletableFuture.completedFuture(uri))
+        .thenCompose(
+            target -> {
+              var exchange = sender.sendAsync(marking.uri(target).build(), handler, pushes);
+              result.whenComplete((response, failure) -> cancelUnlessDone(exchange));
+              return exchange;
+            })
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                result.complete(response);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
     return result;
+  }
+
+  private static void cancelUnlessDone(CompletableFuture<?> exchange) {
+    if (!exchange.isDone()) {
+      exchange.cancel(true);
+    }
+  }
+
+  private boolean isProxied(URI uri) {
+    ProxySelector proxies = client.proxy().orElseGet(ProxySelector::getDefault);
+    return proxies != null
+        && proxies.select(uri).stream().limit(1).anyMatch(it -> it.type() == Proxy.Type.HTTP);
   }
 
   private final class MarkingBody implements BodyPublisher {

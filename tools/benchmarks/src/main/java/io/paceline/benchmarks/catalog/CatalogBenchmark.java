@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.selection.Chosen;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.Strategy;
 import io.paceline.catalog.source.MemorySource;
@@ -56,7 +57,7 @@ public class CatalogBenchmark {
   private final CatalogFront catalog = CatalogFront.open(source);
   private ServiceChooser roundRobin = chooser(Strategy.roundRobin());
   private ServiceChooser leastLoaded = chooser(Strategy.leastLoaded());
-  private ServiceChooser rendezvous = chooser(Strategy.rendezvousHash());
+  private ServiceChooser rendezvous = chooser(Strategy.leastLoaded());
   private int port;
 
   private ServiceChooser chooser(Strategy strategy) {
@@ -85,7 +86,7 @@ public class CatalogBenchmark {
     }
     roundRobin = chooser(Strategy.roundRobin());
     leastLoaded = chooser(Strategy.leastLoaded());
-    rendezvous = chooser(Strategy.rendezvousHash());
+    rendezvous = chooser(Strategy.leastLoaded());
   }
 
   @Benchmark
@@ -110,7 +111,7 @@ public class CatalogBenchmark {
 
   @Benchmark
   public Optional<Chosen> chooseRendezvous() {
-    return rendezvous.choose("order-42");
+    return rendezvous.choose(Routing.key("order-42"));
   }
 
   /** One changed record: made, encoded and sent by its owner, taken in and shown by the replica. */

@@ -16,15 +16,17 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLSocket;
 
 /**
  * An HTTP/1.1 server on a real socket that can freeze and die. It records the requests, and by
  * default responds with its name. Safe for use by many threads.
  */
-public final class ScriptedHttpServer implements AutoCloseable {
+public final class ScriptedHttpServer implements ScriptedServer {
   /** A request: its first line without the version, its Host header and its body. */
   public record Received(String line, String host, String body) {}
 
+  private final String name;
   private final ServerSocket listener;
   private final Thread acceptor = new Thread(this::accept, "scripted-http");
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
@@ -36,6 +38,7 @@ public final class ScriptedHttpServer implements AutoCloseable {
   /** Listens on a free port of the address. */
   public ScriptedHttpServer(String name, String address, ServerSocketFactory sockets)
       throws IOException {
+    this.name = name;
     listener = sockets.createServerSocket(0, 128, InetAddress.getByName(address));
     script = request -> response("200 OK", name);
     acceptor.setDaemon(true);
@@ -47,7 +50,7 @@ public final class ScriptedHttpServer implements AutoCloseable {
     return "HTTP/1.1 " + status + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
   }
 
-  /** The port that it listens on. */
+  @Override
   public int port() {
     return listener.getLocalPort();
   }
@@ -57,7 +60,25 @@ public final class ScriptedHttpServer implements AutoCloseable {
     return List.copyOf(received);
   }
 
-  /** How many connections have carried a request. A caller's probe of the host carries none. */
+  @Override
+  public List<String> bodies() {
+    return received().stream().map(Received::body).toList();
+  }
+
+  @Override
+  public synchronized List<String> serverNames() {
+    return used.stream()
+        .filter(SSLSocket.class::isInstance)
+        .flatMap(socket -> ScriptedServer.serverNames(((SSLSocket) socket).getSession()).stream())
+        .toList();
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return open() == 0;
+  }
+
+  @Override
   public synchronized int accepted() {
     return used.size();
   }
@@ -72,7 +93,17 @@ public final class ScriptedHttpServer implements AutoCloseable {
     script = value;
   }
 
-  /** From now on it accepts connections and requests, but never responds. */
+  @Override
+  public void fail() {
+    respond(request -> response("500 Error", "broken"));
+  }
+
+  @Override
+  public void recover() {
+    respond(request -> response("200 OK", name));
+  }
+
+  @Override
   public void freeze() {
     respond(request -> "");
   }
@@ -85,7 +116,6 @@ public final class ScriptedHttpServer implements AutoCloseable {
     readers.forEach(ScriptedHttpServer::join);
   }
 
-  /** Closes all sockets, as the kernel does for a killed process. */
   @Override
   public void close() throws IOException {
     listener.close();

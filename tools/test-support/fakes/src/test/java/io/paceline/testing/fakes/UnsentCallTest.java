@@ -8,12 +8,14 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -93,7 +95,7 @@ class UnsentCallTest {
     register("b", open.getLocalPort());
 
     CallAttempt attempt =
-        chooser.choose("", it -> it.port() == silent.port()).orElseThrow().begin();
+        chooser.choose(Routing.DEFAULT, it -> it.port() == silent.port()).orElseThrow().begin();
     attempt.handOver();
     assertThat(attempt.markSent()).isTrue();
   }
@@ -135,6 +137,29 @@ class UnsentCallTest {
     catalog.put("a", register("a", silent.port()).toBuilder().transport(Transport.UDP).build());
     register("b", open.getLocalPort());
     assertThat(chooser.<String>call(instance -> instance.node().name())).isEqualTo("a");
+  }
+
+  @Test
+  void a_host_behind_a_proxy_is_not_probed() throws Exception {
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+    CallAttempt attempt = begin();
+    attempt.setProxied(true);
+    attempt.handOverWithoutRetry();
+    assertThat(attempt.isSent()).isTrue();
+    assertThat(catalog.probed()).isEmpty();
+  }
+
+  @Test
+  void a_timeout_of_zero_turns_the_probe_off() throws Exception {
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+    ServiceChooser patient =
+        ServiceChooser.builder(catalog.front(), "orders")
+            .zone("a")
+            .probeTimeout(Duration.ZERO)
+            .build();
+    assertThat(patient.<String>call(instance -> instance.node().name())).isEqualTo("a");
   }
 
   @Test

@@ -1,0 +1,161 @@
+package io.paceline.httpclient.attempt;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.adapter.ServerNames;
+import io.paceline.concurrent.SharedThreads;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.security.KeyManagementException;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLContextSpi;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLServerSocketFactory;
+import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Clients that connect to an instance's address, but send and verify a service's host name. Safe
+ * for use by many threads.
+ */
+final class NamedTlsClients {
+  /*
+   * The JDK takes both the address and the name from a request's URI, and has no setting for a
+   * single request. So each name gets a client of its own, with the settings of the application's.
+   * That also keeps a connection that was verified for one name from carrying calls to another.
+   *
+   * The JDK accepts a certificate that fits either the server name (SNI) or the engine's peer host.
+   * Both must be the service's name. Otherwise a catalog entry that points to a foreign host would
+   * pass with that host's own certificate. The client's parameters set the server name, which the
+   * JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
+   */
+
+  /** Each client has a thread, which ends when the client is garbage. */
+  private static final int NAMES_MAX = 256;
+
+  // Guarded by the class. No value refers to its key. The names are in the order of their use.
+  private static final Map<HttpClient, Map<String, HttpClient>> clients = new WeakHashMap<>();
+
+  private NamedTlsClients() {}
+
+  /** Returns a client with the settings of the given one, for HTTPS calls to this name. */
+  static synchronized HttpClient of(HttpClient client, String name) {
+    Map<String, HttpClient> byName =
+        clients.computeIfAbsent(
+            client, unused -> new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
+    HttpClient named = byName.computeIfAbsent(name, unused -> copy(client, name));
+    if (byName.size() > NAMES_MAX) {
+      byName.remove(byName.keySet().iterator().next());
+    }
+    return named;
+  }
+
+  /** Replaces a host name in the URI with its IP address, without blocking the caller. */
+  static CompletableFuture<URI> withIpAddress(URI uri) {
+    return isIpAddress(uri.getHost())
+        ? CompletableFuture.completedFuture(uri)
+        : CompletableFuture.supplyAsync(() -> resolve(uri), SharedThreads.EXECUTOR);
+  }
+
+  private static URI resolve(URI uri) {
+    try {
+      String address = InetAddress.getByName(uri.getHost()).getHostAddress();
+      HostAndPort authority = HostAndPort.of(address, uri.getPort() < 0 ? 443 : uri.getPort());
+      String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
+      return URI.create("https://" + authority + uri.getRawPath() + query);
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static boolean isIpAddress(String host) {
+    return host.contains(":") || HostAndPort.of(host, 0).isIpAddress();
+  }
+
+  private static HttpClient copy(HttpClient client, String name) {
+    SSLParameters parameters = client.sslParameters(); // a copy
+    parameters.setServerNames(ServerNames.of(name));
+    SSLContext tls = client.sslContext();
+    HttpClient.Builder copy =
+        HttpClient.newBuilder()
+            .sslContext(
+                new SSLContext(
+                    new NamingContext(tls, name), tls.getProvider(), tls.getProtocol()) {})
+            .sslParameters(parameters)
+            .version(client.version())
+            .followRedirects(client.followRedirects());
+    client.connectTimeout().ifPresent(copy::connectTimeout);
+    client.cookieHandler().ifPresent(copy::cookieHandler);
+    client.authenticator().ifPresent(copy::authenticator);
+    client.proxy().ifPresent(copy::proxy);
+    client.executor().ifPresent(copy::executor);
+    return copy.build();
+  }
+
+  /** Puts the name in place of an IP address. The host name of a redirect stays as it is. */
+  private static final class NamingContext extends SSLContextSpi {
+    private final SSLContext tls;
+    private final String name;
+
+    NamingContext(SSLContext tls, String name) {
+      this.tls = tls;
+      this.name = name;
+    }
+
+    @Override
+    protected SSLEngine engineCreateSSLEngine(String host, int port) {
+      return tls.createSSLEngine(isIpAddress(host) ? name : host, port);
+    }
+
+    @Override
+    protected SSLEngine engineCreateSSLEngine() {
+      return tls.createSSLEngine();
+    }
+
+    @Override
+    protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
+        throws KeyManagementException {
+      throw new KeyManagementException("the context belongs to the application");
+    }
+
+    @Override
+    protected SSLSocketFactory engineGetSocketFactory() {
+      return tls.getSocketFactory();
+    }
+
+    @Override
+    protected SSLServerSocketFactory engineGetServerSocketFactory() {
+      return tls.getServerSocketFactory();
+    }
+
+    @Override
+    protected SSLSessionContext engineGetServerSessionContext() {
+      return tls.getServerSessionContext();
+    }
+
+    @Override
+    protected SSLSessionContext engineGetClientSessionContext() {
+      return tls.getClientSessionContext();
+    }
+
+    @Override
+    protected SSLParameters engineGetDefaultSSLParameters() {
+      return tls.getDefaultSSLParameters();
+    }
+
+    @Override
+    protected SSLParameters engineGetSupportedSSLParameters() {
+      return tls.getSupportedSSLParameters();
+    }
+  }
+}

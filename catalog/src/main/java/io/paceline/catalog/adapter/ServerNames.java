@@ -1,0 +1,19 @@
+package io.paceline.catalog.adapter;
+
+import java.util.List;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+
+/** The server name of a TLS handshake (SNI). By itself, the JDK sends only a name with a dot. */
+public final class ServerNames {
+  private ServerNames() {}
+
+  /** Returns the host as a server name, or nothing if TLS forbids it, as it does an underscore. */
+  public static List<SNIServerName> of(String host) {
+    try {
+      return List.of(new SNIHostName(host));
+    } catch (IllegalArgumentException e) {
+      return List.of();
+    }
+  }
+}

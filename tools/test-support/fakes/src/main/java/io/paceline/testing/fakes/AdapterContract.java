@@ -1,0 +1,732 @@
+package io.paceline.testing.fakes;
+
+import static io.paceline.catalog.ServiceFilter.tag;
+import static io.paceline.testing.fakes.ScriptedHttpServer.response;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.ChooserListener;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceHosts;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The rules that every adapter keeps, tested with real sockets. Each client has a subclass, which
+ * implements {@link #send}, and sets its adapter up with {@link #configure}, {@link #HOSTS} and
+ * {@link #trust}. If a client cannot keep a rule, its subclass overrides and disables that test,
+ * with the reason.
+ *
+ * <p>Each test has a service of its own, so all tests can share one application.
+ */
+@Timeout(120)
+public abstract class AdapterContract {
+  /** A timeout that no call reaches. */
+  public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** The body of every request. */
+  public static final String BODY = "order";
+
+  /** The domain in which each host stands for a service. */
+  public static final String DOMAIN = "svc.example.com";
+
+  /** A service's name that no URL can hold. */
+  public static final String ODD_NAME = "Order service_v2.1/ü";
+
+  /** The host that stands for {@link #ODD_NAME}. */
+  public static final String ALIAS = "orders.example.org";
+
+  /** The hosts for the adapter. */
+  public static final ServiceHosts HOSTS =
+      ServiceHosts.DEFAULT.withDomain(DOMAIN).withAlias(ALIAS, ODD_NAME);
+
+  private static final String LOOPBACK = "127.0.0.1";
+
+  /** The zone that gets all calls, so that a test knows where a call goes first. */
+  private static final String NEAR = "near";
+
+  private static final String FAR = "far";
+
+  /** The tag of an instance that is registered, but not eligible. */
+  private static final String EXCLUDED = "excluded";
+
+  private static final AtomicInteger serials = new AtomicInteger();
+  private static final Set<String> ejectedIds = ConcurrentHashMap.newKeySet();
+  private static final X509Bundle AUTHORITY = authority();
+
+  /** The catalog, unless a subclass overrides {@link #register} and {@link #deregister}. */
+  protected final FakeSource catalog = new FakeSource();
+
+  private final int serial = serials.incrementAndGet();
+
+  /** The service that this test calls. */
+  protected String service = "orders" + serial;
+
+  private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
+  private final List<ScriptedServer> servers = new ArrayList<>();
+
+  /**
+   * A POST with {@link #BODY}, or its counterpart in the client's protocol.
+   *
+   * @param path with the query
+   * @param timeout for the whole call
+   */
+  public record Request(
+      String scheme, String host, String path, Routing routing, Duration timeout) {
+    /** Returns the URL to call. */
+    public String url() {
+      return scheme + "://" + host + path;
+    }
+
+    Request with(Routing value) {
+      return new Request(scheme, host, path, value, timeout);
+    }
+  }
+
+  /** For subclasses. */
+  protected AdapterContract() {}
+
+  // What a subclass provides.
+
+  /**
+   * Starts a call through the adapter. The result is the body of a successful response. Any other
+   * response is a failure that has the body in a message. {@code cancel(true)} cancels the call.
+   */
+  protected abstract Future<String> send(Request request);
+
+  /**
+   * Starts a server for the client's protocol; by default one for HTTP.
+   *
+   * @param keys null for plain text
+   */
+  protected ScriptedServer startServer(
+      String name, String address, @Nullable KeyManagerFactory keys)
+      throws IOException, GeneralSecurityException {
+    if (keys == null) {
+      return new ScriptedHttpServer(name, address, ServerSocketFactory.getDefault());
+    }
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    return new ScriptedHttpServer(name, address, tls.getServerSocketFactory());
+  }
+
+  /** Adds or replaces an instance, and returns when the adapter's catalog has it. */
+  protected void register(ServiceInstance instance) {
+    catalog.put(instance.id(), instance);
+  }
+
+  /** Removes an instance, and returns when the adapter's catalog no longer has it. */
+  protected void deregister(ServiceInstance instance) {
+    catalog.remove(instance.toBuilder().node(instance.id()).build());
+  }
+
+  /**
+   * Asserts how the client reports a failure of this kind. By default, that is the type of the
+   * first {@link IOException} among the causes.
+   */
+  protected void assertKind(Throwable failure, Class<? extends IOException> kind) {
+    assertThat(firstIoException(failure)).isInstanceOf(kind);
+  }
+
+  /** Returns whether the client can send a server name (SNI) that has no dot. */
+  protected boolean sendsServerNamesWithoutDot() {
+    return true;
+  }
+
+  // What a subclass uses.
+
+  /**
+   * Applies the settings that the tests expect to a chooser. Its time stands still, far enough
+   * ahead that no timer of an adapter fires.
+   */
+  public static ServiceChooser.Builder configure(ServiceChooser.Builder chooser) {
+    return chooser
+        .zone(NEAR)
+        .filter(tag(EXCLUDED).negate())
+        .clock(InstantSource.fixed(Instant.now().plus(Duration.ofDays(1))))
+        .listener(
+            new ChooserListener() {
+              @Override
+              public void onEjection(ServiceEntry entry, CallOutcome cause, Duration duration) {
+                ejectedIds.add(entry.instance().id());
+              }
+            });
+  }
+
+  /** Returns a configured chooser for {@link #catalog}. */
+  protected final ServiceChooser chooser(String name) {
+    return configure(ServiceChooser.builder(catalog.front(), name)).build();
+  }
+
+  /** Returns the trust in the authority of all test certificates. */
+  public static TrustManagerFactory trust() {
+    try {
+      return AUTHORITY.toTrustManagerFactory();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns a client's context with that {@link #trust}. */
+  public static SSLContext tls() {
+    try {
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(null, trust().getTrustManagers(), null);
+      return tls;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Starts and registers an HTTP instance that gets all calls until it is ejected. */
+  protected final ScriptedHttpServer nearHttp(String name) throws Exception {
+    ScriptedServer server = instance(name, NEAR);
+    return server instanceof ScriptedHttpServer http ? http : abort("the rule is about HTTP");
+  }
+
+  /** Starts and registers an instance that gets calls only while the near ones are ejected. */
+  protected final ScriptedServer far(String name) throws Exception {
+    return instance(name, FAR);
+  }
+
+  /** Returns the names of this test's instances that were ejected. */
+  protected final List<String> ejected() {
+    return registered.keySet().stream().filter(name -> ejectedIds.contains(idOf(name))).toList();
+  }
+
+  /** Returns a request to the service, without TLS or routing. */
+  protected final Request request() {
+    return request("http", service);
+  }
+
+  /** Calls the service, and returns the name of the instance that responded. */
+  protected final String call() throws ExecutionException, InterruptedException {
+    return send(request()).get();
+  }
+
+  /** Waits for a condition. */
+  protected static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(condition);
+  }
+
+  @AfterEach
+  final void closeServers() throws IOException {
+    registered.values().forEach(this::deregister);
+    for (ScriptedServer server : servers) {
+      server.close();
+    }
+  }
+
+  // Balancing.
+
+  @Test
+  protected void calls_are_spread_and_reuse_their_connections() throws Exception {
+    ScriptedServer a = instance("a", NEAR);
+    instance("b", NEAR);
+    awaitAnswers(request(), "a", "b");
+    assertThat(a.bodies()).containsOnly(BODY);
+    assertThat(a.accepted()).isLessThan(a.bodies().size());
+  }
+
+  @Test
+  protected void an_instance_may_have_an_ipv6_address() throws Exception {
+    assumeTrue(hasIpv6(), "this host has no IPv6");
+    put("a", draft(NEAR, start("a", "::1", null).port()).address("::1"));
+    assertThat(call()).isEqualTo("a");
+  }
+
+  // Retries and ejection.
+
+  @Test
+  protected void a_call_that_cannot_connect_is_retried_and_ejects() throws Exception {
+    put("a", draft(NEAR, Ports.free()));
+    ScriptedServer b = far("b");
+    assertThat(call()).isEqualTo("b");
+    assertThat(b.bodies()).containsExactly(BODY);
+    assertThat(ejected()).contains("a");
+  }
+
+  @Test
+  protected void an_instance_without_a_port_counts_as_a_failure_to_connect() throws Exception {
+    put("a", draft(NEAR, 0));
+    far("b");
+    assertThat(call()).isEqualTo("b");
+    assertThat(ejected()).contains("a");
+  }
+
+  @Test
+  protected void a_call_does_not_wait_for_a_silent_host() throws Exception {
+    try (SilentHost silent = new SilentHost()) {
+      put("a", draft(NEAR, silent.port()));
+      far("b");
+      assertThat(call()).isEqualTo("b");
+      assertThat(ejected()).contains("a");
+    }
+  }
+
+  @Test
+  protected void a_call_waits_for_the_last_host_until_it_is_withdrawn() throws Exception {
+    try (SilentHost silent = new SilentHost()) {
+      put("a", draft(NEAR, silent.port()));
+      Future<String> call = send(request());
+      until(() -> ejected().contains("a"));
+      deregister(Objects.requireNonNull(registered.remove("a")));
+      assertNoInstance(call, "no service " + service);
+    }
+  }
+
+  @Test
+  protected void a_call_that_was_sent_is_not_repeated_if_its_instance_is_killed() throws Exception {
+    ScriptedServer a = connected("a"); // the clients retry by themselves on a pooled connection
+    ScriptedServer b = far("b");
+    a.freeze();
+    Future<String> inFlight = send(request());
+    until(() -> a.bodies().size() == 2);
+    a.close();
+    assertDoesNotInviteARetry(failureOf(inFlight));
+    assertThat(b.bodies()).isEmpty();
+    assertThat(call()).isEqualTo("b");
+  }
+
+  @Test
+  protected void a_post_is_not_repeated_if_the_target_of_its_redirect_is_down() throws Exception {
+    String dead = "http://127.0.0.1:" + Ports.free();
+    ScriptedHttpServer a = nearHttp("a");
+    a.respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
+    ScriptedServer b = far("b");
+    Future<String> call = send(request());
+    until(call::isDone); // it succeeds with a client that does not follow the redirect
+    assertThat(a.bodies()).hasSize(1);
+    assertThat(b.bodies()).isEmpty();
+  }
+
+  @Test
+  protected void a_timeout_ejects_and_the_call_is_not_repeated() throws Exception {
+    ScriptedServer a = connected("a"); // so that loading classes does not use up the timeout
+    ScriptedServer b = far("b");
+    a.freeze();
+    failureOf(send(new Request("http", service, "/", Routing.DEFAULT, Duration.ofMillis(500))));
+    until(() -> ejected().contains("a"));
+    assertThat(b.bodies()).isEmpty();
+    assertThat(call()).isEqualTo("b");
+  }
+
+  @Test
+  protected void a_frozen_instance_gets_one_call_before_any_timeout() throws Exception {
+    ScriptedServer frozen = connected("a");
+    instance("b", NEAR);
+    instance("c", NEAR);
+    awaitAnswers(request(), "a", "b", "c");
+    frozen.freeze();
+    int before = frozen.bodies().size();
+    for (int i = 0; i < 30; i++) {
+      int lost = frozen.bodies().size();
+      Future<String> call = send(request());
+      until(() -> call.isDone() || frozen.bodies().size() > lost);
+    }
+    assertThat(frozen.bodies()).hasSize(before + 1);
+  }
+
+  @Test
+  protected void server_errors_are_returned_and_five_in_a_row_eject() throws Exception {
+    connected("a").fail();
+    far("b");
+    for (int i = 0; i < 5; i++) {
+      assertThat(messages(failureOf(send(request())))).contains("broken");
+    }
+    assertThat(call()).isEqualTo("b");
+    assertThat(ejected()).contains("a");
+  }
+
+  @Test
+  protected void cancelling_aborts_the_call_and_ejects_nothing() throws Exception {
+    ScriptedServer a = connected("a");
+    far("b");
+    a.freeze();
+    Future<String> call = send(request());
+    until(() -> a.bodies().size() == 2);
+    call.cancel(true);
+    until(a::isAbandoned);
+    a.recover();
+    assertThat(call()).isEqualTo("a");
+    assertThat(ejected()).isEmpty();
+  }
+
+  @Test
+  protected void a_call_has_ended_when_its_response_begins() throws Exception {
+    ScriptedHttpServer a = nearHttp("a");
+    far("b");
+    a.respond(request -> "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart");
+    Future<String> stream = send(request());
+    until(() -> a.bodies().size() == 1);
+    a.recover();
+    assertThat(call()).isEqualTo("a");
+    a.close();
+    failureOf(stream);
+    assertThat(ejected()).isEmpty();
+  }
+
+  // Errors.
+
+  @Test
+  protected void a_call_fails_with_the_connect_failure_if_no_instance_accepts() throws Exception {
+    put("a", draft(NEAR, Ports.free()));
+    put("b", draft(FAR, Ports.free()));
+    assertKind(failureOf(send(request())), ConnectException.class);
+  }
+
+  @Test
+  protected void the_last_instance_gets_no_call_after_it_is_withdrawn() throws Exception {
+    ScriptedServer a = connected("a");
+    deregister(Objects.requireNonNull(registered.remove("a")));
+    assertNoInstance(send(request()), "no service " + service);
+    assertThat(a.bodies()).hasSize(1);
+  }
+
+  @Test
+  protected void a_call_without_an_eligible_instance_says_so() {
+    put("a", draft(NEAR, 1).tags(EXCLUDED));
+    assertNoInstance(send(request()), "no healthy instance of " + service + " (1 registered)");
+  }
+
+  @Test
+  protected void a_call_says_why_the_catalog_does_not_know_the_service() {
+    assumeTheTestOwnsTheCatalog();
+    catalog.freshness(Cause.UNAVAILABLE.unknown("not joined"));
+    assertNoInstance(send(request()), "not known: not joined");
+  }
+
+  @Test
+  protected void the_first_call_waits_for_the_catalog() throws Exception {
+    assumeTheTestOwnsTheCatalog();
+    catalog.pending(true);
+    Future<String> call = send(request());
+    until(catalog::wasRequested);
+    instance("a", NEAR);
+    catalog.pending(false);
+    assertThat(call.get()).isEqualTo("a");
+  }
+
+  @Test
+  protected void a_call_fails_with_the_reason_once_the_catalog_is_closed() throws Exception {
+    assumeTheTestOwnsTheCatalog();
+    instance("a", NEAR);
+    catalog.front().close();
+    Throwable failure = failureOf(send(request()));
+    assertKind(failure, IOException.class);
+    assertThat(messages(failure)).contains("the catalog is closed");
+  }
+
+  // Names.
+
+  @Test
+  protected void a_request_arrives_with_its_path_and_query() throws Exception {
+    ScriptedHttpServer a = nearHttp("a");
+    send(new Request("http", service, "/a%2Fb?q=%26&r", Routing.DEFAULT, PATIENCE)).get();
+    assertThat(a.received().get(0).line()).isEqualTo("POST /a%2Fb?q=%26&r");
+  }
+
+  @Test
+  protected void a_host_with_a_dot_or_a_port_is_not_a_service() throws Exception {
+    assumeTheTestOwnsTheCatalog();
+    int port = nearHttp("a").port();
+    service = "localhost";
+    far("b");
+    assertThat(send(request("http", "127.0.0.1:" + port)).get()).isEqualTo("a");
+    assertThat(send(request("http", "localhost:" + port)).get()).isEqualTo("a");
+  }
+
+  @Test
+  protected void a_service_with_dots_can_be_called() throws Exception {
+    service += ".v2";
+    instance("a", NEAR);
+    assertThat(send(request("http", service + "." + DOMAIN)).get()).isEqualTo("a");
+  }
+
+  @Test
+  protected void a_service_with_any_other_name_can_be_called() throws Exception {
+    service = ODD_NAME;
+    instance("a", NEAR);
+    assertThat(send(request("http", ALIAS)).get()).isEqualTo("a");
+  }
+
+  // TLS.
+
+  @Test
+  protected void tls_sends_and_verifies_the_name_of_the_service() throws Exception {
+    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName(service));
+    assertThat(send(request("https", service)).get()).isEqualTo("a");
+    assertThat(send(request("https", service)).get()).isEqualTo("a");
+    assertThat(a.accepted()).isOne();
+    if (sendsServerNamesWithoutDot()) {
+      assertThat(a.serverNames()).containsExactly(service);
+    }
+  }
+
+  @Test
+  protected void tls_accepts_a_wildcard_for_the_domain() throws Exception {
+    String host = service + "." + DOMAIN;
+    ScriptedServer a = secure("a", NEAR, LOOPBACK, wildcard());
+    assertThat(send(request("https", host)).get()).isEqualTo("a");
+    assertThat(a.serverNames()).containsExactly(host);
+  }
+
+  @Test
+  protected void tls_uses_the_alias_although_the_address_is_a_host_name() throws Exception {
+    service = ODD_NAME;
+    ScriptedServer a = secure("a", NEAR, "localhost", certificate().addSanDnsName(ALIAS));
+    assertThat(send(request("https", ALIAS)).get()).isEqualTo("a");
+    assertThat(a.serverNames()).containsExactly(ALIAS);
+  }
+
+  @Test
+  protected void tls_rejects_a_certificate_for_the_address_of_the_instance() throws Exception {
+    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanIpAddress(LOOPBACK));
+    ScriptedServer b = secure("b", NEAR, "localhost", certificate().addSanDnsName("localhost"));
+    assertKind(failureOf(send(request("https", service))), SSLException.class);
+    assertThat(a.bodies()).isEmpty();
+    assertThat(b.bodies()).isEmpty();
+  }
+
+  @Test
+  protected void a_call_that_meets_a_wrong_certificate_is_retried_and_ejects() throws Exception {
+    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName("billing"));
+    secure("b", FAR, LOOPBACK, certificate().addSanDnsName(service));
+    assertThat(send(request("https", service)).get()).isEqualTo("b");
+    assertThat(a.bodies()).isEmpty();
+    assertThat(ejected()).contains("a");
+  }
+
+  // Routing.
+
+  @Test
+  protected void a_key_sticks_to_its_instance_and_moves_only_if_that_fails() throws Exception {
+    connected("a");
+    instance("b", NEAR);
+    instance("c", NEAR);
+    awaitAnswers(request(), "a", "b", "c");
+    Map<String, String> owners = ownersOfKeys();
+    assertThat(owners.values()).contains("a", "b", "c");
+    assertThat(ownersOfKeys()).isEqualTo(owners);
+
+    // The same instance now refuses, so the first of its keys is retried.
+    put("a", draft(NEAR, Ports.free()));
+    Map<String, String> moved = ownersOfKeys();
+    assertThat(ownersOfKeys()).isEqualTo(moved).doesNotContainValue("a");
+    owners.values().removeIf("a"::equals);
+    assertThat(moved).containsAllEntriesOf(owners);
+  }
+
+  @Test
+  protected void a_filter_finds_its_instance_in_any_zone_and_survives_a_retry() throws Exception {
+    ScriptedServer a = connected("a");
+    put("b", draft(NEAR, Ports.free()).tags("canary"));
+    put("c", draft(FAR, start("c", LOOPBACK, null).port()).tags("canary"));
+    assertThat(answers(request().with(Routing.only(tag("canary"))))).containsExactly("c");
+    assertThat(ejected()).contains("b");
+    assertThat(a.bodies()).hasSize(1);
+  }
+
+  @Test
+  protected void a_call_whose_filter_matches_nothing_says_so() throws Exception {
+    connected("a");
+    assertNoInstance(
+        send(request().with(Routing.only(tag("canary")))), "that matches the call's filter");
+    assertThat(call()).isEqualTo("a");
+  }
+
+  @Test
+  protected void a_preferred_instance_gets_the_call_and_another_one_if_it_is_down()
+      throws Exception {
+    connected("a");
+    put("b", draft(FAR, start("b", LOOPBACK, null).port()).tags("canary"));
+    put("c", draft(FAR, Ports.free()).tags("broken"));
+    answers(request().with(Routing.only(tag("canary")))); // a slow handshake must not move calls
+    assertThat(answers(request().with(Routing.prefer(tag("canary"))))).containsExactly("b");
+    assertThat(answers(request().with(Routing.prefer(tag("broken"))))).containsExactly("a");
+    assertThat(answers(request().with(Routing.prefer(tag("missing"))))).containsExactly("a");
+  }
+
+  // Instances.
+
+  private ScriptedServer instance(String name, String zone) throws Exception {
+    ScriptedServer server = start(name, LOOPBACK, null);
+    put(name, draft(zone, server.port()));
+    return server;
+  }
+
+  /** Starts a near instance, and calls it once. A slow first handshake leaves no trace. */
+  private ScriptedServer connected(String name) throws Exception {
+    ScriptedServer server = instance(name, NEAR);
+    assertThat(call()).isEqualTo(name);
+    ejectedIds.remove(idOf(name));
+    return server;
+  }
+
+  private ScriptedServer secure(String name, String zone, String address, CertificateBuilder names)
+      throws Exception {
+    ScriptedServer server =
+        start(name, address, names.buildIssuedBy(AUTHORITY).toKeyManagerFactory());
+    put(name, draft(zone, server.port()).address(address));
+    return server;
+  }
+
+  private ScriptedServer start(String name, String address, @Nullable KeyManagerFactory keys)
+      throws Exception {
+    ScriptedServer server = startServer(name, address, keys);
+    servers.add(server);
+    return server;
+  }
+
+  private ServiceInstance.Builder draft(String zone, int port) {
+    return ServiceInstance.builder(service).zone(zone).address(LOOPBACK).port(port);
+  }
+
+  private void put(String name, ServiceInstance.Builder draft) {
+    ServiceInstance instance = draft.id(idOf(name)).build();
+    registered.put(name, instance);
+    register(instance);
+  }
+
+  private String idOf(String name) {
+    return name + "-" + serial;
+  }
+
+  /** Skips the test if the subclass registers in a catalog of its own. */
+  private void assumeTheTestOwnsTheCatalog() {
+    ServiceInstance marker = ServiceInstance.builder("marker").id("marker").port(1).build();
+    register(marker);
+    boolean isOwn = !catalog.snapshot().service("marker").isEmpty();
+    deregister(marker);
+    assumeTrue(isOwn, "the rule needs a catalog that the test controls");
+  }
+
+  private static CertificateBuilder certificate() {
+    return new CertificateBuilder().subject("CN=server");
+  }
+
+  /** The builder rejects a star, so this encodes the subject alternative name itself (RFC 5280). */
+  private static CertificateBuilder wildcard() {
+    byte[] name = ("*." + DOMAIN).getBytes(US_ASCII);
+    byte[] header = {0x30, (byte) (name.length + 2), (byte) 0x82, (byte) name.length};
+    byte[] names = ByteBuffer.allocate(header.length + name.length).put(header).put(name).array();
+    return certificate().addExtensionOctetString("2.5.29.17", false, names);
+  }
+
+  private static X509Bundle authority() {
+    try {
+      return new CertificateBuilder()
+          .subject("CN=ca")
+          .setIsCertificateAuthority(true)
+          .buildSelfSigned();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static boolean hasIpv6() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("::1"))) {
+      return socket.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  // Calls.
+
+  private static Request request(String scheme, String host) {
+    return new Request(scheme, host, "/", Routing.DEFAULT, PATIENCE);
+  }
+
+  private Set<String> answers(Request request) throws Exception {
+    Set<String> answers = new TreeSet<>();
+    for (int i = 0; i < 9; i++) {
+      answers.add(send(request).get());
+    }
+    return answers;
+  }
+
+  /** A client with lasting connections uses an instance only once it is connected. */
+  private void awaitAnswers(Request request, String... names) {
+    until(() -> answers(request).equals(Set.of(names)));
+  }
+
+  private Map<String, String> ownersOfKeys() throws Exception {
+    Map<String, String> owners = new HashMap<>();
+    for (int i = 0; i < 40; i++) {
+      owners.put("user-" + i, send(request().with(Routing.key("user-" + i))).get());
+    }
+    return owners;
+  }
+
+  private static Throwable failureOf(Future<String> call) {
+    ExecutionException failure = catchThrowableOfType(ExecutionException.class, call::get);
+    assertThat(failure).as("the failure of the call").isNotNull();
+    return Objects.requireNonNull(failure.getCause());
+  }
+
+  private void assertNoInstance(Future<String> call, String reason) {
+    Throwable failure = failureOf(call);
+    assertThat(messages(failure)).contains(reason);
+    assertKind(failure, NoInstanceException.class);
+  }
+
+  private static void assertDoesNotInviteARetry(Throwable failure) {
+    assertThat(firstIoException(failure) instanceof ConnectException).as("%s", failure).isFalse();
+  }
+
+  private static @Nullable Throwable firstIoException(Throwable failure) {
+    return causes(failure).filter(IOException.class::isInstance).findFirst().orElse(null);
+  }
+
+  private static String messages(Throwable failure) {
+    return causes(failure).map(Throwable::getMessage).toList().toString();
+  }
+
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+  }
+}

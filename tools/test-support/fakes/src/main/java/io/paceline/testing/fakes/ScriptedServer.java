@@ -1,0 +1,49 @@
+package io.paceline.testing.fakes;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.util.List;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SSLSession;
+
+/**
+ * A server on a real socket, in any protocol, that responds with its name until a test breaks it.
+ */
+public interface ScriptedServer extends AutoCloseable {
+  /** Returns the port that it listens on. */
+  int port();
+
+  /** Returns the bodies of the requests so far. */
+  List<String> bodies();
+
+  /** Returns how many connections have carried a request. A probe of the host carries none. */
+  int accepted();
+
+  /** Returns the server names (SNI) of the TLS connections that have carried a request. */
+  List<String> serverNames();
+
+  /** Returns the server names that the client of a session has sent. */
+  static List<String> serverNames(SSLSession session) {
+    return ((ExtendedSSLSession) session)
+        .getRequestedServerNames().stream()
+            .map(name -> new String(name.getEncoded(), US_ASCII))
+            .toList();
+  }
+
+  /** Returns whether the clients have stopped waiting for all requests that got no response. */
+  boolean isAbandoned();
+
+  /** From now on it accepts connections and requests, but never responds. */
+  void freeze();
+
+  /** From now on it responds with a server error whose text is "broken". */
+  void fail();
+
+  /** From now on it responds with its name again. */
+  void recover();
+
+  /** Closes all sockets, as the kernel does for a killed process. */
+  @Override
+  void close() throws IOException;
+}
