@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a {@link Paceline} that use Consul's servers: they read the catalog, register the
- * local services and report dead peers. They are closed with it. Thread-safe.
+ * local services and report dead peers. They are closed together with the {@code Paceline}.
+ * Thread-safe.
  */
 public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
@@ -144,7 +145,10 @@ public final class ConsulIntegration {
     reaper().ifPresent(reaper -> reaper.follow(members, datacenter));
   }
 
-  /** Completes when the servers have this local instance, and fails if they refuse it. */
+  /**
+   * Returns a future that completes when the servers have this local instance, and fails if they
+   * reject it.
+   */
   CompletableFuture<Void> accepted(String id) {
     return sync.filter(running -> !ended)
         .orElseThrow(() -> new IllegalStateException("this member does not register in Consul"))
@@ -158,7 +162,7 @@ public final class ConsulIntegration {
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
   }
 
-  /** Takes this member's node out of Consul, once; blocks for at most 5 s. */
+  /** Removes this member's node from Consul, on the first call only. It blocks for at most 5 s. */
   synchronized void leave() {
     if (ended) {
       return;
@@ -179,7 +183,10 @@ public final class ConsulIntegration {
     ended = true;
   }
 
-  /** Returns Consul's services merged with gossip; absent without gossip, or if they are hidden. */
+  /**
+   * Returns Consul's services merged with gossip, or empty if there is no gossip or Consul's
+   * services are not shown.
+   */
   Optional<CatalogSource> merged() {
     return merged;
   }
@@ -189,22 +196,28 @@ public final class ConsulIntegration {
     return exported;
   }
 
-  /** The configuration that it was started with. */
+  /** Returns the configuration that the integration was started with. */
   AgentlessConfig config() {
     return config;
   }
 
-  /** The connections to the servers, also for requests of the application's own. */
+  /** Returns the client for Consul's servers. */
   public ConsulServers servers() {
     return servers;
   }
 
-  /** Consul's catalog alone; absent if it is not shown. */
+  /**
+   * Returns Consul's catalog without gossip's services, or empty if Consul's services are not
+   * shown.
+   */
   public Optional<ServiceCatalog> catalog() {
     return catalog;
   }
 
-  /** This member's node in Consul; absent if it neither registers nor is in Consul's LAN pool. */
+  /**
+   * Returns this member's node in Consul, or empty if the member neither registers nor is in
+   * Consul's LAN pool.
+   */
   public Optional<RegistrationConfig> ownNode() {
     return config.register() || inLanPool
         ? Optional.of(ownNode.toBuilder().address(address.get()).build())
@@ -215,19 +228,26 @@ public final class ConsulIntegration {
    * Registers {@link #ownNode} even if this member has no service. Otherwise the first service
    * creates the node.
    *
-   * @return completes when Consul has the node for the first time, and never if it is absent
+   * @return a future that completes when Consul has the node for the first time. It never completes
+   *     if {@link #ownNode} is empty
    */
   public CompletableFuture<Void> registerNode() {
     nodeWanted.complete(null);
     return nodeRegistered.copy();
   }
 
-  /** The registration of the local services; absent before the start, or if it is turned off. */
+  /**
+   * Returns the registration of the local services, or empty if the member has not been activated
+   * or does not register in Consul.
+   */
   public Optional<AgentlessRegistration> registration() {
     return registration;
   }
 
-  /** Reports dead peers; present as {@link #registration} is, but not in Consul's LAN pool. */
+  /**
+   * Returns the reaper of dead peers. It exists whenever {@link #registration} does, except in
+   * Consul's LAN pool.
+   */
   Optional<DeadPeerReaper> reaper() {
     return registration.filter(own -> !inLanPool).map(own -> own.unwrap(DeadPeerReaper.class));
   }

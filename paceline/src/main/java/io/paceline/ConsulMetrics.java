@@ -65,7 +65,7 @@ final class ConsulMetrics {
     return metrics;
   }
 
-  /** The age of the oldest data, or else of the last contact with a leader. */
+  /** Returns the age of the oldest data, or else of the last contact with a leader. */
   private static Duration staleness(CatalogSnapshot consul) {
     return consul.services().stream()
         .map(ServiceView::freshness)

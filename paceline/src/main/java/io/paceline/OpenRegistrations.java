@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The registrations that {@link Paceline#register} has returned and that have not ended. It knows
- * which of them owns an ID, so that closing a replaced one does not remove its successor. Safe for
- * use by many threads.
+ * which of them owns an ID, so that closing a replaced one does not remove its successor.
+ * Thread-safe.
  */
 final class OpenRegistrations {
   private static final Logger LOG = LoggerFactory.getLogger(OpenRegistrations.class);
@@ -42,7 +42,8 @@ final class OpenRegistrations {
   private final Map<String, ServiceRegistration> byId = new HashMap<>();
 
   /**
-   * @param shown completes when the member's catalog shows what the registry has published
+   * Creates an empty set. {@code shown} returns a future that completes when the member's catalog
+   * shows what the registry has published.
    */
   OpenRegistrations(
       ServiceRegistry registry,
@@ -81,14 +82,17 @@ final class OpenRegistrations {
     return registration;
   }
 
-  /** An application may deregister an instance by its ID, and never close its registration. */
+  /**
+   * Forgets the registrations whose instances are gone. An application may deregister an instance
+   * by its ID, and never close its registration.
+   */
   private void forgetDeregistered() {
     byId.keySet().removeIf(id -> registry.service(id).isEmpty());
   }
 
   /**
-   * The IDs are numbered, not derived from the port. So after a restart on other ports, the new
-   * instances replace those that the data directory has restored.
+   * Returns an unused ID. IDs are numbered instead of derived from the port, so that after a
+   * restart on other ports, the new instances replace those that the data directory has restored.
    */
   private String freeId(String service) {
     String id = service;
@@ -98,7 +102,10 @@ final class OpenRegistrations {
     return id;
   }
 
-  /** Consul's catalog cannot hold two IDs that differ only in case. */
+  /**
+   * Returns whether an ID is in use, ignoring case, because Consul cannot hold two IDs that differ
+   * only in case.
+   */
   private boolean isTaken(String id, String service) {
     return byId.containsKey(id)
         || belongsToAnother(id, service)

@@ -13,12 +13,12 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * An instance that {@link Paceline#register} has registered. To stop its server without a failed
- * call, close this first and stop the server afterwards. You need not close it if the instance runs
- * until {@link Paceline#close}, which drains all instances.
+ * call, close the registration first and stop the server afterwards. You need not close it if the
+ * instance runs until {@link Paceline#close}, which drains all instances.
  *
  * <p>A registration ends when it is closed, when a later call of {@code register} replaces its
  * instance, or when its ID is deregistered or given to another service. Its methods then do
- * nothing. Safe for use by many threads.
+ * nothing. Thread-safe.
  */
 public final class ServiceRegistration implements AutoCloseable {
   private final OpenRegistrations owner;
@@ -29,7 +29,7 @@ public final class ServiceRegistration implements AutoCloseable {
     this.instance = instance;
   }
 
-  /** Returns the instance's ID, by which {@link Paceline#registry} changes it. */
+  /** Returns the instance's ID, which identifies it in {@link Paceline#registry}. */
   public String id() {
     return instance.id();
   }
@@ -43,9 +43,9 @@ public final class ServiceRegistration implements AutoCloseable {
    * the instance stays registered in this process, which keeps trying to write it.
    *
    * @return this registration
-   * @throws ConsulException if the servers refuse the instance, its node or the node's session. The
+   * @throws ConsulException if the servers reject the instance, its node or the node's session. The
    *     kind is {@code DENIED} if the token lacks a right, and the message has Consul's reason
-   * @throws TimeoutException if no server has accepted or refused it in time
+   * @throws TimeoutException if no server has accepted or rejected it in time
    * @throws IllegalStateException if the member does not register in Consul or is closed, or if the
    *     instance is no longer registered
    */
@@ -67,12 +67,13 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * Tells callers to send the instance no new calls, and blocks until they know, for at most {@link
-   * Acknowledgements#TIME_LIMIT}. If all instances of the service are draining, it still gets calls
-   * for 30 seconds. It stays registered, and drains until it is registered again.
+   * Tells callers to send the instance no new calls, and blocks until they have acknowledged that,
+   * for at most {@link Acknowledgements#TIME_LIMIT}. If all instances of the service are draining,
+   * this one still gets calls for 30 seconds. The instance stays registered, and keeps draining
+   * until it is registered again.
    *
-   * @return which members have acknowledged; {@link Acknowledgements#NONE} if the instance is no
-   *     longer registered
+   * @return which members have acknowledged the drain, or {@link Acknowledgements#NONE} if the
+   *     instance is no longer registered
    * @throws java.io.UncheckedIOException if the data directory could not be written
    */
   public Acknowledgements drain() {

@@ -37,10 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A DNS server that answers from a {@link ServiceCatalog}, by UDP and TCP on one port, and
- * optionally by TLS on another: Consul's names, DNS service discovery, and reverse names. It holds
- * no records of its own. It resolves the host names that services are registered at. If recursors
- * are configured, it forwards queries for names outside its zones. It shares no state with other
+ * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul's names, DNS
+ * service discovery and reverse names, and holds no records of its own. It listens for UDP and TCP
+ * on one port, and optionally for TLS on another.
+ *
+ * <p>The server resolves the host names that services are registered at. If recursors are
+ * configured, it forwards queries for names outside its zones. It shares no state with other
  * servers in the process.
  *
  * <p>Thread-safe. The server uses daemon threads.
@@ -114,10 +116,10 @@ public final class DnsServer implements AutoCloseable {
   /**
    * Starts a server, which is ready for queries when this method returns.
    *
-   * @throws java.net.BindException naming the address and the protocol, if it cannot listen there
+   * @throws java.net.BindException if the server cannot listen on a configured address
    * @throws IllegalArgumentException if there are update keys, which need a registry
-   * @throws IllegalStateException naming a library that is missing from the class path
-   * @throws IOException naming the TLS file that cannot be used
+   * @throws IllegalStateException if a required library is missing from the class path
+   * @throws IOException if a TLS file cannot be used
    */
   public static DnsServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
     return start(config, catalog, bestTransport());
@@ -126,10 +128,10 @@ public final class DnsServer implements AutoCloseable {
   /**
    * Starts a server that also registers services, if {@link DnsConfig#updates} has keys.
    *
-   * @param registry that of {@link DnsConfig#node}; the catalog must show its services
-   * @throws java.net.BindException naming the address and the protocol, if it cannot listen there
+   * @param registry the registry of {@link DnsConfig#node}. The catalog must show its services
+   * @throws java.net.BindException if the server cannot listen on a configured address
    * @throws IllegalArgumentException if there are update keys and no node is configured
-   * @throws IllegalStateException naming a library that is missing from the class path
+   * @throws IllegalStateException if a required library is missing from the class path
    */
   public static DnsServer start(DnsConfig config, ServiceCatalog catalog, ServiceRegistry registry)
       throws IOException {
@@ -173,31 +175,32 @@ public final class DnsServer implements AutoCloseable {
     return server;
   }
 
-  /** The bound UDP and TCP address, with the actual port if port 0 was configured. */
+  /** Returns the bound UDP and TCP address, with the actual port if port 0 was configured. */
   public InetSocketAddress address() {
     return listeners.address();
   }
 
-  /** The bound address of DNS over TLS, if it is configured. */
+  /** Returns the bound address of DNS over TLS, if it is configured. */
   public Optional<InetSocketAddress> tlsAddress() {
     return tlsListeners.map(Listeners::address);
   }
 
   /**
-   * Listens for UDP and TCP at another IP address, on the same port, and no longer at the old one.
-   * It is for a server whose host has got a new address; one that is bound to a wildcard needs no
-   * such call. Open connections stay.
+   * Moves the UDP and TCP listeners to another IP address, on the same port. Use it when the host
+   * has got a new address; a server that is bound to a wildcard does not need it. Open connections
+   * stay open.
    *
-   * @throws java.net.BindException if it cannot listen there; nothing is changed
+   * @throws java.net.BindException if the server cannot listen on that address. Nothing is changed
+   *     in that case
    */
   public void rebind(InetAddress ip) throws IOException {
     listeners.rebind(ip);
   }
 
   /**
-   * As {@link #rebind}, for DNS over TLS.
+   * Moves the listener for DNS over TLS, as {@link #rebind} does for UDP and TCP.
    *
-   * @throws IllegalStateException if that is not configured
+   * @throws IllegalStateException if DNS over TLS is not configured
    */
   public void rebindTls(InetAddress ip) throws IOException {
     tlsListeners
@@ -205,12 +208,15 @@ public final class DnsServer implements AutoCloseable {
         .rebind(ip);
   }
 
-  /** The counters since the start. Thread-safe, and still available after {@link #close}. */
+  /** Returns the counters since the start. They are still available after {@link #close}. */
   public DnsStatistics statistics() {
     return DnsStatistics.of(counters);
   }
 
-  /** Stops answering at once. Idempotent; when it returns, no thread and no socket is left. */
+  /**
+   * Stops the server immediately. When this method returns, all its threads have ended and all its
+   * sockets are closed. Idempotent.
+   */
   @Override
   public void close() {
     loops.forEach(loop -> loop.shutdown(CLOSE_MAX));

@@ -35,72 +35,82 @@ public abstract class DnsStatistics {
         counters.connectionsTimedOut.sum());
   }
 
-  /** Messages received over UDP. */
+  /** Returns the number of messages received over UDP. */
   public abstract long udpQueries();
 
-  /** Messages received over TCP, with or without TLS. */
+  /** Returns the number of messages received over TCP, with or without TLS. */
   public abstract long tcpQueries();
 
-  /** Responses built from cached records. */
+  /** Returns the number of responses built from cached records. */
   public abstract long cacheHits();
 
-  /** Messages ignored because they were too short or were responses. */
+  /** Returns the number of messages ignored because they were too short, or were responses. */
   public abstract long dropped();
 
-  /** FORMERR responses. */
+  /** Returns the number of FORMERR responses. */
   public abstract long malformed();
 
-  /** REFUSED responses: the name is outside the zones, or the class is not IN. */
+  /**
+   * Returns the number of REFUSED responses, for a name outside the zones or a class other than IN.
+   */
   public abstract long refused();
 
-  /** NXDOMAIN responses. */
+  /** Returns the number of NXDOMAIN responses. */
   public abstract long nxdomain();
 
-  /** SERVFAIL responses to queries, except those relayed from a recursor. */
+  /** Returns the number of SERVFAIL responses to queries, except those relayed from a recursor. */
   public abstract long servfail();
 
-  /** Responses that were truncated to fit. */
+  /** Returns the number of responses that were truncated to fit. */
   public abstract long truncated();
 
-  /** Responses dropped or emptied by the rate limit. */
+  /** Returns the number of responses that the rate limit dropped or emptied. */
   public abstract long rateLimited();
 
-  /** Queries forwarded to recursors. */
+  /** Returns the number of queries forwarded to recursors. */
   public abstract long forwarded();
 
-  /** Updates that were applied. */
+  /** Returns the number of updates that were applied. */
   public abstract long updates();
 
-  /** Updates and signed queries that a server with update keys rejected. */
+  /** Returns the number of updates and signed queries that a server with update keys rejected. */
   public abstract long updatesRejected();
 
-  /** Responses that were marked as stale, or were SERVFAIL, because the catalog was not current. */
+  /**
+   * Returns the number of responses that were marked as stale, or were SERVFAIL, because the
+   * catalog was not current.
+   */
   public abstract long stale();
 
   /**
-   * Messages that got SERVFAIL or no response because of an internal error; anything but 0 is a
-   * bug.
+   * Returns the number of messages that got SERVFAIL or no response because of an internal error.
+   * Any value other than 0 indicates a bug.
    */
   public abstract long failures();
 
-  /** UDP responses that the operating system rejected, for example for lack of a route. */
+  /**
+   * Returns the number of UDP responses that the operating system rejected, for example for lack of
+   * a route.
+   */
   public abstract long sendsFailed();
 
-  /** Completed TLS handshakes, full or resumed. */
+  /** Returns the number of completed TLS handshakes, full or resumed. */
   public abstract long tlsHandshakes();
 
-  /** TLS handshakes that were invalid, abandoned or too slow. */
+  /** Returns the number of TLS handshakes that were invalid, abandoned or too slow. */
   public abstract long tlsHandshakesFailed();
 
-  /** Accepted TCP connections, with or without TLS. */
+  /** Returns the number of accepted TCP connections, with or without TLS. */
   public abstract long connections();
 
-  /** TCP connections rejected at a limit, because no other one was idle. */
+  /**
+   * Returns the number of TCP connections rejected at a limit because no other connection was idle.
+   */
   public abstract long connectionsRejected();
 
-  /** Idle TCP connections closed at a limit, to make room for a new one. */
+  /** Returns the number of idle TCP connections closed at a limit to make room for a new one. */
   public abstract long connectionsEvicted();
 
-  /** TCP connections closed by the idle timeout. */
+  /** Returns the number of TCP connections closed by the idle timeout. */
   public abstract long connectionsTimedOut();
 }

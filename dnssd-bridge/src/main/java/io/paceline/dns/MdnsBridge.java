@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 
 /**
  * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected
- * service types from the link into the catalog. What a member of the cluster has published is not
- * imported.
+ * service types from the link into the catalog. Instances that a member of the cluster has
+ * published are not imported.
  *
- * <p>It runs on one daemon thread. JmDNS, which adds another, is started only if a type is browsed.
- * Thread-safe.
+ * <p>It runs on one daemon thread. JmDNS, which adds a second thread, is started only if a type is
+ * browsed. Thread-safe.
  */
 public final class MdnsBridge implements AutoCloseable {
   private final MdnsDriver driver;
@@ -31,8 +31,8 @@ public final class MdnsBridge implements AutoCloseable {
    * Starts a bridge. If a link is not available yet, the bridge keeps retrying.
    *
    * @param node the name of the local node in the catalog
-   * @param catalog has the instances to publish, and must show the registry's services
-   * @param registry the local node's, which receives the imports
+   * @param catalog the catalog with the instances to publish. It must show the registry's services
+   * @param registry the local node's registry, which receives the imported instances
    */
   public static MdnsBridge start(
       MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
@@ -43,9 +43,9 @@ public final class MdnsBridge implements AutoCloseable {
    * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, and also reports
    * which imports may be incomplete.
    *
-   * @param incomplete is told the browsed services whose imports may be incomplete, initially and
-   *     after each change; it must not block. With {@code GossipNode.setIncompleteServices}, no
-   *     member denies such a service
+   * @param incomplete receives the browsed services whose imports may be incomplete, initially and
+   *     after each change. It must not block. Pass them to {@code
+   *     GossipNode.setIncompleteServices}, so that no member reports such a service as absent
    */
   public static MdnsBridge start(
       MdnsConfig config,
@@ -66,12 +66,15 @@ public final class MdnsBridge implements AutoCloseable {
     return new MdnsBridge(new MdnsDriver(config, node, catalog, registry, incomplete));
   }
 
-  /** Deregisters the imports of an earlier run. For a node that no longer imports. */
+  /**
+   * Deregisters the instances that an earlier run has imported. Call it on a node that no longer
+   * imports.
+   */
   public static void deregisterImports(ServiceRegistry registry) {
     var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
   }
 
-  /** The current status, at most a few seconds old. */
+  /** Returns the current status, which is at most a few seconds old. */
   public MdnsStatus status() {
     return MdnsStatus.of(driver);
   }

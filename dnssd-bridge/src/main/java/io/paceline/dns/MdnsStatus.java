@@ -22,24 +22,29 @@ public abstract class MdnsStatus {
         driver.restarts());
   }
 
-  /** This host's name on the link; empty until probing has succeeded. */
+  /** Returns this host's name on the link, or empty until probing has succeeded. */
   public abstract Optional<String> hostName();
 
-  /** Instance names on the link, after conflict resolution. */
+  /** Returns the published instance names, as they are after conflict resolution. */
   public abstract List<String> published();
 
-  /** IDs of instances that cannot be published; the log has the reasons. */
+  /** Returns the IDs of the instances that cannot be published. The log gives the reasons. */
   public abstract List<String> rejected();
 
-  /** IDs of instances that this node has imported into the catalog. */
+  /** Returns the IDs of the instances that this node has imported into the catalog. */
   public abstract List<String> imported();
 
-  /** How many instances could not be imported, because of a limit of the bridge or the catalog. */
+  /**
+   * Returns how many instances could not be imported, because of a limit of the bridge or the
+   * catalog.
+   */
   public abstract long dropped();
 
-  /** How many responses and records the browser dropped because its queue or cache was full. */
+  /**
+   * Returns how many responses and records the browser dropped because its queue or cache was full.
+   */
   public abstract long overflows();
 
-  /** How often the browser was restarted. */
+  /** Returns how often the browser was restarted. */
   public abstract long restarts();
 }

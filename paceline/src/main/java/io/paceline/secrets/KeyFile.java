@@ -12,15 +12,15 @@ import java.util.List;
 public final class KeyFile {
   private KeyFile() {}
 
-  /** The keys, at least one, the primary first. */
+  /** Returns the keys, with the primary key first. There is at least one. */
   public static List<Bytes> read(Path file) throws KeyFileException {
     return parse("key file " + file, SecretFile.read("key file", file));
   }
 
   /**
-   * The same from text.
+   * Parses the content of a key file.
    *
-   * @param source where the text is from, for messages
+   * @param source where the text came from, for error messages
    */
   public static List<Bytes> parse(String source, String text) throws KeyFileException {
     try {

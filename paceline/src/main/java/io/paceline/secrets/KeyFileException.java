@@ -2,7 +2,7 @@ package io.paceline.secrets;
 
 import java.io.IOException;
 
-/** A key file that cannot be used. The message never shows what is in it. */
+/** Thrown if a key file cannot be used. The message never shows the file's content. */
 public final class KeyFileException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -79,9 +79,9 @@ public final class SecretFile {
   }
 
   /**
-   * Root may let a group read a secret, as with PostgreSQL's keys. It may also let all users read a
-   * volume of Kubernetes, which only the containers that mount it can see. The kubelet's link
-   * {@code ..data} marks such a volume.
+   * Returns whether root has granted the wider access. Root may let a group read a secret, as with
+   * PostgreSQL's keys. It may also let all users read a volume of Kubernetes, which only the
+   * containers that mount it can see. The kubelet's link {@code ..data} marks such a volume.
    */
   private static boolean isGrantedByRoot(Path file, Set<PosixFilePermission> permissions)
       throws IOException {

@@ -33,7 +33,7 @@ public final class UpdateKeyFile {
   private final String text;
   private final Matcher tokens;
 
-  /** The next token; null at the end. Errors do not quote it, because it may be a secret. */
+  /** The next token, or null at the end. Errors do not quote it, because it may be a secret. */
   private @Nullable String next;
 
   private int consumedChars;

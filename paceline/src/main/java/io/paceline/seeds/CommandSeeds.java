@@ -28,7 +28,8 @@ final class CommandSeeds implements SeedProvider {
   private final List<String> command;
 
   /**
-   * @param line the program and its arguments, separated by white space
+   * Creates a provider from a command line: the program and its arguments, separated by white
+   * space.
    */
   CommandSeeds(String line) {
     command = words(line);
@@ -57,7 +58,10 @@ final class CommandSeeds implements SeedProvider {
     }
   }
 
-  /** It polls: a read ignores interrupts, and a child of the command may keep the pipe open. */
+  /**
+   * Reads the output by polling, because a blocking read ignores interrupts, and a child of the
+   * command may keep the pipe open.
+   */
   private static String read(Process process, InputStream stdout)
       throws IOException, InterruptedException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -73,7 +77,7 @@ final class CommandSeeds implements SeedProvider {
     return output.toString(UTF_8);
   }
 
-  /** The parent ends first, so that it does not react to the end of its children. */
+  /** Kills the process before its children, so that it cannot react to their end. */
   private static void kill(Process process) {
     if (process.isAlive()) {
       List<ProcessHandle> descendants = process.descendants().toList();

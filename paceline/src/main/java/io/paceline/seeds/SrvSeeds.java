@@ -17,9 +17,7 @@ final class SrvSeeds implements SeedProvider {
   private final String text;
   private final SrvLookup lookup;
 
-  /**
-   * @param text {@code NAME} or {@code NAME@SERVER[:PORT]}
-   */
+  /** Creates a provider from {@code NAME} or {@code NAME@SERVER[:PORT]}. */
   SrvSeeds(String text) {
     this.text = text;
     String[] parts = text.split("@", 2);

@@ -11,7 +11,7 @@ import java.time.Duration;
  *
  * @param shared the services that have instances in both catalogs
  * @param register whether the member registers its services, and reports dead peers
- * @param sessionTtl of the session that shows that the member runs
+ * @param sessionTtl the TTL of the session that shows that the member is running
  */
 public record AgentlessConfig(
     ConsulConfig servers,

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** What a Java program adds to the settings, because it is code and not text. Not thread-safe. */
+/**
+ * The parts of a configuration that only a Java program can supply, because they are code and not
+ * text. Not thread-safe.
+ */
 public final class Customizations {
   public final List<SeedProvider> seedProviders = new ArrayList<>();
   public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();

@@ -70,7 +70,10 @@ public final class LoadedFiles {
         follow(setting, "token file " + file, () -> readToken(file), ConsulToken::of));
   }
 
-  /** Its mode is not checked, because Consul's own programs may share the file. */
+  /**
+   * Reads a token. The file's mode is not checked, because Consul's own programs may share the
+   * file.
+   */
   private static String readToken(Path file) throws KeyFileException {
     try {
       return Files.readString(file).strip();
@@ -88,7 +91,9 @@ public final class LoadedFiles {
     return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
   }
 
-  /** The TLS files by their use: {@code consul}, {@code dns}, {@code http} or {@code wan}. */
+  /**
+   * Returns the TLS files by their use: {@code consul}, {@code dns}, {@code http} or {@code wan}.
+   */
   public Map<String, PemTls> certificates() {
     return certificates;
   }

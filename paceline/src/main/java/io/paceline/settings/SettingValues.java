@@ -35,7 +35,7 @@ public final class SettingValues {
     this.spelling = spelling;
   }
 
-  /** Gives or replaces a value. An empty list, or a switch that is off, counts as absent. */
+  /** Sets or replaces a value. An empty list, or a switch that is off, counts as absent. */
   public <T> void set(Setting<T> setting, T value) {
     requireNonNull(value, setting.name());
     sources.remove(setting);
@@ -48,7 +48,7 @@ public final class SettingValues {
   }
 
   /**
-   * Gives or replaces a value that is written as text.
+   * Parses a value from text, and sets or replaces it.
    *
    * @param source what the user has called the setting, for the message of an error
    * @throws IllegalArgumentException if the texts are not of the setting's type
@@ -80,7 +80,7 @@ public final class SettingValues {
     return values.keySet();
   }
 
-  /** The files that have been read for these settings. */
+  /** Returns the files that have been read for these settings. */
   public LoadedFiles files() {
     return files;
   }

@@ -1,6 +1,6 @@
 package io.paceline.settings;
 
-/** An address that must not be listened on without protection. */
+/** Thrown if listening on an address without protection would be unsafe. */
 public final class UnsafeBindException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

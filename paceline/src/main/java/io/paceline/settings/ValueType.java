@@ -131,7 +131,10 @@ public record ValueType<T>(
     return text.equals("true");
   }
 
-  /** Java would take an empty path, as an unset shell variable gives, for the working directory. */
+  /**
+   * Parses a path. An empty one, as from an unset shell variable, is rejected, because Java would
+   * treat it as the working directory.
+   */
   private static Path path(String text) {
     if (text.isEmpty()) {
       throw new IllegalArgumentException("must not be empty");

@@ -11,7 +11,7 @@ public final class Parts implements AutoCloseable {
 
   private final Deque<AutoCloseable> started = new ConcurrentLinkedDeque<>();
 
-  /** Returns the part. */
+  /** Adds a part, and returns it. */
   public <T extends AutoCloseable> T add(T part) {
     started.push(part);
     return part;

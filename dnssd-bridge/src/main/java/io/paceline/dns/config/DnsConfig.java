@@ -34,7 +34,7 @@ public abstract class DnsConfig {
 
   DnsConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_DnsConfig.Builder()
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8600))
@@ -54,51 +54,53 @@ public abstract class DnsConfig {
         .clientLimits(ClientLimits.builder().build());
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The listen address, for UDP and TCP. */
+  /** Returns the listen address, for UDP and TCP. */
   public abstract InetSocketAddress bind();
 
-  /** The settings of DNS over TLS, if it is served. */
+  /** Returns the settings of DNS over TLS, if it is served. */
   public abstract Optional<DnsTlsConfig> tls();
 
-  /** The number of threads that handle queries. TLS has as many of its own. */
+  /** Returns the number of threads that handle queries. DNS over TLS has the same number again. */
   public abstract int eventLoops();
 
-  /** The zone with Consul's names. */
+  /** Returns the zone with Consul's names. */
   public abstract String domain();
 
-  /** Further names of the {@link #domain}. */
+  /** Returns the additional domains that get the same responses as the {@link #domain}. */
   public abstract List<String> alternativeDomains();
 
-  /** The zones for DNS service discovery (RFC 6763). */
+  /** Returns the zones for DNS service discovery (RFC 6763). */
   public List<String> browsingDomains() {
     return configuredBrowsingDomains().orElseGet(() -> List.of(zone("dnssd." + domain())));
   }
 
-  /** The reverse zones that this server owns, such as {@code 10.in-addr.arpa.} */
+  /** Returns the reverse zones that this server owns, such as {@code 10.in-addr.arpa.} */
   public abstract List<String> reverseZones();
 
-  /** The local datacenter, the default for names without one. */
+  /** Returns the local datacenter, which is assumed for names that contain none. */
   public abstract String datacenter();
 
-  /** The local node, whose address is published for the name server. */
+  /** Returns the local node, whose address is published for the name server. */
   public abstract Optional<String> node();
 
   /** Whether stale data is served while the catalog's source is unreachable. */
   public abstract boolean allowStale();
 
-  /** How long stale data is served; after that, queries get SERVFAIL. */
+  /** Returns how long stale data is served. After that, queries get SERVFAIL. */
   public abstract Duration maxStale();
 
-  /** How long responses may be cached. */
+  /** Returns how long responses may be cached. */
   public abstract TtlConfig ttls();
 
-  /** The contents of responses. */
+  /** Returns the settings for the contents of responses. */
   public abstract ResponseConfig responses();
 
-  /** Which instances are returned, and how often each comes first. */
+  /**
+   * Returns the policy that decides which instances are returned, and how often each comes first.
+   */
   public abstract SelectionPolicy selection();
 
   /** Returns the failure domain of this server and its clients, if it is known. */
@@ -107,13 +109,13 @@ public abstract class DnsConfig {
   /** Returns the function that gives the round-trip times from the named member to other nodes. */
   public abstract Function<String, RoundTrips> roundTrips();
 
-  /** The upstream resolvers for names outside the zones. */
+  /** Returns the upstream resolvers for names outside the zones. */
   public abstract RecursorConfig recursors();
 
-  /** Registration by DNS UPDATE. */
+  /** Returns the settings for registration by DNS UPDATE. */
   public abstract UpdateConfig updates();
 
-  /** The limits on TCP connections and on the rate of UDP responses. */
+  /** Returns the limits on TCP connections and on the rate of UDP responses. */
   public abstract ClientLimits clientLimits();
 
   abstract Optional<List<String>> configuredBrowsingDomains();
@@ -150,7 +152,7 @@ public abstract class DnsConfig {
     return texts.stream().map(DnsConfig::zone).toList();
   }
 
-  /** The name with its trailing dot. */
+  /** Validates a zone's name, and returns it with a trailing dot. */
   private static String zone(String text) {
     Name zone = Labels.absolute(text);
     if (zone.labels() < 2 || zone.length() > ZONE_BYTES_MAX) {
@@ -160,61 +162,83 @@ public abstract class DnsConfig {
     return zone.toString();
   }
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /** A builder for {@link DnsConfig}. Values are validated by {@link #build}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** Port 0 selects a free port, the same for UDP and TCP. Default: loopback, port 8600. */
+    /**
+     * Sets the address to listen on. Port 0 selects a port that is free for both UDP and TCP.
+     * Default: port 8600 on loopback.
+     */
     public abstract Builder bind(InetSocketAddress value);
 
-    /** Like {@link #bind(InetSocketAddress)}. A host name is resolved now. */
+    /**
+     * Sets the address like {@link #bind(InetSocketAddress)}. A host name is resolved immediately.
+     */
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
     }
 
-    /** Also serves DNS over TLS. Default: off. */
+    /** Enables DNS over TLS in addition to UDP and TCP. Default: off. */
     public abstract Builder tls(DnsTlsConfig value);
 
-    /** 1 to 256. Default: one per core, at most 4. */
+    /**
+     * Sets the number of threads that handle queries, from 1 to 256. Default: one per core, but at
+     * most 4.
+     */
     public abstract Builder eventLoops(int value);
 
-    /** Default: {@code consul.} */
+    /** Sets the zone with Consul's names. Default: {@code consul.} */
     public abstract Builder domain(String value);
 
-    /** Further domains that get the same answers (Consul: {@code alt_domain}). Default: none. */
+    /**
+     * Sets additional domains that get the same responses (Consul: {@code alt_domain}). Default:
+     * none.
+     */
     public abstract Builder alternativeDomains(List<String> value);
 
-    /** Default: {@code dnssd} below the domain, so that one forwarding rule covers both. */
+    /**
+     * Sets the zones for DNS service discovery. Default: {@code dnssd} below the domain, so that
+     * one forwarding rule covers both.
+     */
     public Builder browsingDomains(List<String> value) {
       return configuredBrowsingDomains(value);
     }
 
-    /** Default: none. Reverse queries for addresses in the catalog are still answered. */
+    /**
+     * Sets the reverse zones that this server owns. Default: none. Reverse queries for addresses in
+     * the catalog are answered even without a zone.
+     */
     public abstract Builder reverseZones(List<String> value);
 
-    /** One DNS label. Default: {@code dc1}. */
+    /** Sets the local datacenter, which must be a single DNS label. Default: {@code dc1}. */
     public abstract Builder datacenter(String value);
 
-    /** Not empty. Default: none; the name server's address is then the bound address. */
+    /**
+     * Sets the name of the local node, which must not be empty. Default: none, in which case the
+     * bound address is published as the name server's address.
+     */
     public abstract Builder node(String value);
 
     /**
-     * Consul's {@code allow_stale}. Stale responses have the extended error "Stale Answer" (RFC
-     * 8914). If false, queries get SERVFAIL with "No Reachable Authority" instead. Default: true.
+     * Sets whether stale data is served (Consul: {@code allow_stale}). Stale responses have the
+     * extended error "Stale Answer" (RFC 8914). If false, queries get SERVFAIL with "No Reachable
+     * Authority" instead. Default: true.
      */
     public abstract Builder allowStale(boolean value);
 
     /**
-     * Consul's {@code max_stale}, not negative. A longer outage of the catalog's source becomes an
-     * outage for all clients. Default: ten years, as in Consul.
+     * Sets how long stale data is served (Consul: {@code max_stale}). The value must not be
+     * negative. A longer outage of the catalog's source becomes an outage for all clients. Default:
+     * ten years, as in Consul.
      */
     public abstract Builder maxStale(Duration value);
 
-    /** Default: 0 for all records, as in Consul. */
+    /** Sets how long responses may be cached. Default: 0 for all records, as in Consul. */
     public abstract Builder ttls(TtlConfig value);
 
-    /** Default: see {@link ResponseConfig.Builder}. */
+    /** Sets what responses contain. For the defaults, see {@link ResponseConfig.Builder}. */
     public abstract Builder responses(ResponseConfig value);
 
     /**
@@ -242,20 +266,22 @@ public abstract class DnsConfig {
      */
     public abstract Builder roundTrips(Function<String, RoundTrips> value);
 
-    /** Default: none; queries for names outside the zones are refused. */
+    /**
+     * Sets the upstream resolvers. Default: none, so queries for names outside the zones are
+     * refused.
+     */
     public abstract Builder recursors(RecursorConfig value);
 
-    /** Default: no keys; updates are refused. */
+    /** Sets up registration by DNS UPDATE. Default: no keys, so updates are refused. */
     public abstract Builder updates(UpdateConfig value);
 
-    /** Default: see {@link ClientLimits.Builder}. */
+    /** Sets the limits for clients. For the defaults, see {@link ClientLimits.Builder}. */
     public abstract Builder clientLimits(ClientLimits value);
 
     /**
-     * The immutable settings.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule, or a zone that is
-     *     configured twice
+     * @throws IllegalArgumentException if a setting is invalid, or a zone is configured twice
      */
     public DnsConfig build() {
       domain(zone(domain()));

@@ -10,18 +10,18 @@ import java.time.Duration;
 /**
  * The settings of DNS over TLS (RFC 7858). Clients are not authenticated. Immutable.
  *
- * <p>New connections use replaced files within a second. While the files are missing, incomplete or
- * mismatched, the previous ones stay in use.
+ * <p>If the files are replaced, new connections use them within a second. While the files are
+ * missing, incomplete or mismatched, the previous ones stay in use.
  */
 @AutoValue
 public abstract class DnsTlsConfig {
-  /** The port of RFC 7858 section 3.1. */
+  /** The default port (RFC 7858 section 3.1). */
   public static final int DEFAULT_PORT = 853;
 
   DnsTlsConfig() {}
 
   /**
-   * A builder with the defaults. No file is read before the server starts.
+   * Returns a builder with the default settings. The files are not read until the server starts.
    *
    * @param certificateFile a PEM file with the server's certificate, followed by any intermediate
    *     ones
@@ -37,53 +37,68 @@ public abstract class DnsTlsConfig {
         .handshakesPerSecond(100);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The file with the certificate chain. */
+  /** Returns the file with the certificate chain. */
   public abstract Path certificateFile();
 
-  /** The file with the private key. */
+  /** Returns the file with the private key. */
   public abstract Path keyFile();
 
-  /** The listen address. */
+  /** Returns the listen address. */
   public abstract InetSocketAddress bind();
 
-  /** How long a connection stays open without a query. */
+  /** Returns how long a connection stays open without a query. */
   public abstract Duration idleTimeout();
 
-  /** The limit of TLS connections, counted apart from plain TCP. One address may have a quarter. */
+  /**
+   * Returns the limit on TLS connections, which are counted separately from plain TCP. One address
+   * may use a quarter of them.
+   */
   public abstract int connectionsMax();
 
-  /** The rate at which handshakes begin; further connections wait in their order. */
+  /** Returns the rate limit of new handshakes. Further connections wait their turn. */
   public abstract int handshakesPerSecond();
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /**
+   * A builder for {@link DnsTlsConfig}. Values are validated by {@link #build}. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** Port 0 selects a free port. Default: loopback, port 853. */
+    /** Sets the address to listen on. Port 0 selects a free port. Default: port 853 on loopback. */
     public abstract Builder bind(InetSocketAddress value);
 
-    /** Like {@link #bind(InetSocketAddress)}. A host name is resolved now. */
+    /**
+     * Sets the address like {@link #bind(InetSocketAddress)}. A host name is resolved immediately.
+     */
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
     }
 
-    /** 1 ms to 1 h. Lowering it costs more handshakes. Default: 30 s. */
+    /**
+     * Sets the idle timeout, from 1 ms to 1 h. A shorter one causes more handshakes. Default: 30 s.
+     */
     public abstract Builder idleTimeout(Duration value);
 
-    /** Positive. Default: one connection for each MiB of heap, from 16 to 1,024. */
+    /**
+     * Sets the limit on TLS connections, which must be positive. Default: one connection for each
+     * MiB of heap, but at least 16 and at most 1,024.
+     */
     public abstract Builder connectionsMax(int value);
 
-    /** Positive. Raising it lets clients take more CPU time for signatures. Default: 100. */
+    /**
+     * Sets the rate limit of new handshakes, which must be positive. A higher limit lets clients
+     * use more CPU time for signatures. Default: 100.
+     */
     public abstract Builder handshakesPerSecond(int value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public DnsTlsConfig build() {
       DnsTlsConfig config = autoBuild();

@@ -22,7 +22,8 @@ public abstract class MdnsConfig {
   MdnsConfig() {}
 
   /**
-   * A builder for the link of the interface with this address: no wildcard or multicast address.
+   * Returns a builder for the link of the interface that has the given address. The address must
+   * not be a wildcard or a multicast address.
    */
   public static Builder builder(InetAddress address) {
     return new AutoValue_MdnsConfig.Builder()
@@ -32,25 +33,30 @@ public abstract class MdnsConfig {
         .browse(List.of());
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The address that selects the interface. All addresses of that interface are announced. */
+  /**
+   * Returns the address that selects the interface. All addresses of that interface are announced.
+   */
   public abstract InetAddress address();
 
-  /** An address of each further interface to publish on. */
+  /** Returns one address of each additional interface to publish on. */
   public abstract List<InetAddress> otherLinks();
 
-  /** The announced host name; empty if it is derived from the node's name. */
+  /** Returns the announced host name, or empty if it is derived from the node's name. */
   public abstract Optional<String> hostName();
 
-  /** The services whose instances on this node are published. */
+  /** Returns the services whose instances on this node are published. */
   public abstract List<String> publish();
 
-  /** The service types that are imported into the catalog, in lower case. */
+  /** Returns the service types that are imported into the catalog, in lower case. */
   public abstract List<String> browse();
 
-  /** The names that the browsed types have in the catalog: {@code ipp} for {@code _ipp._tcp}. */
+  /**
+   * Returns the names that the browsed types have in the catalog: {@code ipp} for {@code
+   * _ipp._tcp}.
+   */
   public Set<String> browsedServices() {
     return browse().stream()
         .map(type -> type.substring(1, type.indexOf('.')))
@@ -81,33 +87,34 @@ public abstract class MdnsConfig {
         "be _NAME._tcp or _NAME._udp, with 1 to 62 letters, digits, hyphens and underscores");
   }
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /** A builder for {@link MdnsConfig}. Values are validated by {@link #build}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * One DNS label, announced as {@code NAME.local}. It must differ from the name that another
-     * responder on this host, such as Avahi, announces. Default: {@code paceline-NODE}.
+     * Sets the host name, a single DNS label that is announced as {@code NAME.local}. It must
+     * differ from the name that another responder on this host, such as Avahi, announces. Default:
+     * {@code paceline-NODE}.
      */
     public abstract Builder hostName(String value);
 
-    /** The names of the services to publish. Default: none. */
+    /** Sets the names of the services to publish. Default: none. */
     public abstract Builder publish(List<String> value);
 
     /**
-     * An address of each further interface to publish on. Types are browsed on the first link only.
-     * Default: none.
+     * Sets one address of each additional interface to publish on. Types are browsed on the first
+     * link only. Default: none.
      */
     public abstract Builder otherLinks(List<InetAddress> value);
 
-    /** The service types to import, such as {@code _ipp._tcp}. Default: none. */
+    /** Sets the service types to import, such as {@code _ipp._tcp}. Default: none. */
     public abstract Builder browse(List<String> value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public MdnsConfig build() {
       otherLinks(List.copyOf(otherLinks()));

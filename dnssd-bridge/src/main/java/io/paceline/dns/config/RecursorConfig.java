@@ -28,7 +28,7 @@ public abstract class RecursorConfig {
 
   RecursorConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_RecursorConfig.Builder()
         .servers(List.of())
@@ -36,40 +36,48 @@ public abstract class RecursorConfig {
         .strategy(Strategy.SEQUENTIAL);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The upstream resolvers. */
+  /** Returns the upstream resolvers. */
   public abstract List<String> servers();
 
-  /** The timeout for each resolver. */
+  /** Returns the timeout for each resolver. */
   public abstract Duration timeout();
 
-  /** The order in which the resolvers are tried. */
+  /** Returns the order in which the resolvers are tried. */
   public abstract Strategy strategy();
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /**
+   * A builder for {@link RecursorConfig}. Values are validated by {@link #build}. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * At most 8 IP addresses or host names, each with an optional port: {@code 10.0.0.1} or {@code
-     * [::1]:5353} (Consul: {@code recursors}). A name is looked up again while it is in use.
-     * Default: none.
+     * Sets up to 8 upstream resolvers (Consul: {@code recursors}). Each is an IP address or a host
+     * name with an optional port, such as {@code 10.0.0.1} or {@code [::1]:5353}. A name is
+     * resolved again periodically while it is in use. Default: none.
      */
     public abstract Builder servers(List<String> value);
 
-    /** Positive; raising it delays failover (Consul: {@code recursor_timeout}). Default: 2 s. */
+    /**
+     * Sets the timeout for each resolver (Consul: {@code recursor_timeout}). It must be positive; a
+     * longer one delays failover. Default: 2 s.
+     */
     public abstract Builder timeout(Duration value);
 
-    /** Consul's {@code recursor_strategy}. Default: sequential. */
+    /**
+     * Sets the order in which resolvers are tried (Consul: {@code recursor_strategy}). Default:
+     * sequential.
+     */
     public abstract Builder strategy(Strategy value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public RecursorConfig build() {
       RecursorConfig config = servers(List.copyOf(servers())).autoBuild();

@@ -10,7 +10,7 @@ public abstract class ResponseConfig {
 
   ResponseConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_ResponseConfig.Builder()
         .onlyPassing(false)
@@ -21,13 +21,13 @@ public abstract class ResponseConfig {
         .udpPayloadMax(1_232);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
   /** Whether instances with a warning are omitted as well as critical ones. */
   public abstract boolean onlyPassing();
 
-  /** The maximum number of records of one type in a response. */
+  /** Returns the maximum number of records of one type in a response. */
   public abstract int recordLimit();
 
   /** Whether a truncated response has the TC flag (RFC 2181 section 9). */
@@ -40,21 +40,26 @@ public abstract class ResponseConfig {
   public abstract boolean txtTagsAndMeta();
 
   /**
-   * The largest UDP response in bytes, if the client's advertised size (RFC 6891) does not fit the
-   * outgoing interface.
+   * Returns the largest UDP response in bytes, if the client's advertised size (RFC 6891) does not
+   * fit the outgoing interface.
    */
   public abstract int udpPayloadMax();
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /**
+   * A builder for {@link ResponseConfig}. Values are validated by {@link #build}. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** Omits instances with a warning (Consul: {@code only_passing}). Default: false. */
+    /**
+     * Sets whether instances with a warning are omitted (Consul: {@code only_passing}). Default:
+     * false.
+     */
     public abstract Builder onlyPassing(boolean value);
 
     /**
-     * Limits the records of one type in a response, like Consul's {@code a_record_limit} does for
+     * Limits the records of one type in a response, as Consul's {@code a_record_limit} does for
      * addresses. It must be positive; {@link Integer#MAX_VALUE} allows as many as fit. Beyond the
      * limit each client gets a stable subset, and the subsets are spread evenly across clients.
      * Default: 100, the most that BIND accepts by default ({@code max-records-per-type}).
@@ -62,30 +67,34 @@ public abstract class ResponseConfig {
     public abstract Builder recordLimit(int value);
 
     /**
-     * Sets TC in truncated responses (Consul: {@code enable_truncate}). Without it, clients cannot
-     * tell that records are missing. Default: true.
+     * Sets whether truncated responses have the TC flag (Consul: {@code enable_truncate}). Without
+     * it, clients cannot tell that records are missing. Default: true.
      */
     public abstract Builder truncation(boolean value);
 
-    /** Adds node meta (Consul: {@code enable_additional_node_meta_txt}). Default: true. */
+    /**
+     * Sets whether a node's metadata accompanies its address (Consul: {@code
+     * enable_additional_node_meta_txt}). Default: true.
+     */
     public abstract Builder nodeMetaTxt(boolean value);
 
     /**
-     * Adds each instance's tags and meta to its TXT record at the service's name, as {@code
-     * tag.0=v2} and {@code meta.owner=shop}. DNS has no token, so every client that reaches the
-     * server can then read them. Default: false.
+     * Sets whether to add each instance's tags and meta to its TXT record at the service's name, as
+     * {@code tag.0=v2} and {@code meta.owner=shop}. DNS has no token, so every client that reaches
+     * the server can then read them. Default: false.
      */
     public abstract Builder txtTagsAndMeta(boolean value);
 
     /**
-     * 512 to 65,507 bytes. Default: 1,232; more risks IP fragments, which can be lost or forged.
+     * Sets the maximum size of a UDP response, from 512 to 65,507 bytes. Default: 1,232. Larger
+     * responses may be fragmented, and fragments can be lost or forged.
      */
     public abstract Builder udpPayloadMax(int value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public ResponseConfig build() {
       ResponseConfig config = autoBuild();

@@ -18,7 +18,7 @@ public abstract class TtlConfig {
 
   TtlConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_TtlConfig.Builder()
         .node(Duration.ZERO)
@@ -26,19 +26,19 @@ public abstract class TtlConfig {
         .negative(Duration.ZERO);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The TTL of the addresses and TXT records of nodes. */
+  /** Returns the TTL of the addresses and TXT records of nodes. */
   public abstract Duration node();
 
-  /** The TTLs by service name or pattern, in lower case. */
+  /** Returns the TTLs by service name or pattern, in lower case. */
   public abstract Map<String, Duration> services();
 
-  /** The TTL of NXDOMAIN and NODATA responses. */
+  /** Returns the TTL of NXDOMAIN and NODATA responses. */
   public abstract Duration negative();
 
-  /** The TTL of one service, by its exact name or else by the longest prefix. */
+  /** Returns the TTL of one service, by its exact name or else by the longest prefix. */
   public Duration service(String service) {
     String name = Names.lowerCase(service);
     Duration best = services().get(name);
@@ -59,27 +59,27 @@ public abstract class TtlConfig {
     return best;
   }
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /** A builder for {@link TtlConfig}. Values are validated by {@link #build}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** The TTL of node records (Consul: {@code node_ttl}). */
+    /** Sets the TTL of node records (Consul: {@code node_ttl}). */
     public abstract Builder node(Duration value);
 
     /**
-     * The TTLs by service (Consul: {@code service_ttl}). A key is an exact name, a prefix that ends
-     * in {@code *}, or {@code *} alone. The exact name wins, then the longest prefix.
+     * Sets the TTLs by service (Consul: {@code service_ttl}). A key is an exact name, a prefix that
+     * ends in {@code *}, or {@code *} alone. The exact name wins, then the longest prefix.
      */
     public abstract Builder services(Map<String, Duration> value);
 
-    /** The TTL of negative responses (RFC 2308; Consul: {@code soa.min_ttl}). */
+    /** Sets the TTL of negative responses (RFC 2308; Consul: {@code soa.min_ttl}). */
     public abstract Builder negative(Duration value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public TtlConfig build() {
       Map<String, Duration> byPattern = new LinkedHashMap<>();
@@ -105,7 +105,7 @@ public abstract class TtlConfig {
       return Names.lowerCase(value);
     }
 
-    /** RFC 2181 section 8: a TTL has 31 bits. */
+    /** Validates a TTL, which has 31 bits (RFC 2181 section 8). */
     private static Duration ttl(String setting, Duration value) {
       boolean valid = !value.isNegative() && value.toSeconds() <= Integer.MAX_VALUE;
       Arguments.require(valid, setting, value, "be 0 to 2147483647 seconds");

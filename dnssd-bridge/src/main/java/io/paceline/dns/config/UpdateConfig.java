@@ -19,15 +19,15 @@ public abstract class UpdateConfig {
 
   UpdateConfig() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_UpdateConfig.Builder().keys(List.of()).defaultLease(Duration.ofHours(2));
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The keys that may sign updates at the moment. */
+  /** Returns the keys that may currently sign updates. */
   public List<UpdateKey> keys() {
     return keySource().get();
   }
@@ -36,43 +36,56 @@ public abstract class UpdateConfig {
 
   private record FixedKeys(List<UpdateKey> get) implements Supplier<List<UpdateKey>> {}
 
-  /** The lease of an update that requests none; empty if such a registration does not expire. */
+  /**
+   * Returns the lease of an update that requests none, or empty if such a registration never
+   * expires.
+   */
   public abstract Optional<Duration> defaultLease();
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /**
+   * A builder for {@link UpdateConfig}. Values are validated by {@link #build}. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** With different names. Default: none, so that all updates are refused. */
+    /**
+     * Sets the keys that may sign updates. Their names must differ. Default: none, so all updates
+     * are refused.
+     */
     public Builder keys(List<UpdateKey> value) {
       return keySource(new FixedKeys(List.copyOf(value)));
     }
 
     /**
-     * Keys that can be rotated: each signed message is verified with the supplier's current ones. A
-     * server that starts without any key refuses updates for as long as it runs. Registrations of a
-     * removed key stay until their leases expire.
+     * Sets a source of keys that can be rotated. Each signed message is verified with the source's
+     * current keys. A server that starts without any key refuses updates for as long as it runs.
+     * Registrations of a removed key stay until their leases expire.
      *
-     * @param value is called by the server's event loops; it must be fast and must not throw
+     * @param value supplies the keys. The server's event loops call it, so it must be fast and must
+     *     not throw
      */
     public abstract Builder keySource(Supplier<List<UpdateKey>> value);
 
     /**
-     * 1 second to 365 days. A client that requests a lease gets 30 seconds to 24 hours; a default
-     * outside that range extends it. Default: two hours.
+     * Sets the lease of an update that requests none, from 1 second to 365 days. A client that does
+     * request a lease gets between 30 seconds and 24 hours; a default outside that range widens the
+     * range. Default: two hours.
      */
     public abstract Builder defaultLease(Duration value);
 
-    /** Registrations expire only if their update requests a lease. */
+    /**
+     * Removes the default lease, so that a registration expires only if its update requests a
+     * lease.
+     */
     public Builder noDefaultLease() {
       return defaultLease(Optional.empty());
     }
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
-     * @throws IllegalArgumentException naming the invalid setting and its rule
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public UpdateConfig build() {
       UpdateConfig config = autoBuild();

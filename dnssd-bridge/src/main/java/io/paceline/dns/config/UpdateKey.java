@@ -21,12 +21,13 @@ public abstract class UpdateKey {
   UpdateKey() {}
 
   /**
-   * A key for these services.
+   * Creates a key for the given services.
    *
-   * @param name a domain name, as clients send it
-   * @param secret at least 16 bytes; copied
-   * @param services at least one: {@code web}, {@code web*} for a prefix, or {@code *} for all
-   * @throws IllegalArgumentException naming the invalid argument
+   * @param name the key's name, which is a domain name as clients send it
+   * @param secret the secret of at least 16 bytes. The array is copied
+   * @param services at least one pattern: a name such as {@code web}, a prefix such as {@code
+   *     web*}, or {@code *} for all services
+   * @throws IllegalArgumentException if an argument is invalid
    */
   public static UpdateKey of(String name, byte[] secret, List<String> services) {
     Arguments.require(
@@ -52,13 +53,13 @@ public abstract class UpdateKey {
     }
   }
 
-  /** The name in lower case, without a trailing dot. */
+  /** Returns the name in lower case, without a trailing dot. */
   public abstract String name();
 
-  /** The secret that the server shares with the clients of this key. */
+  /** Returns the secret that the server shares with the clients of this key. */
   public abstract SecretKey secret();
 
-  /** The names and prefixes of the services, in lower case. */
+  /** Returns the names and prefixes of the services, in lower case. */
   public abstract List<String> services();
 
   @Override

@@ -43,7 +43,7 @@ import org.xbill.DNS.Name;
 final class Browser implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
-  /** Any host on a link can announce an unlimited number of instances. */
+  /** The limit on instances, because any host on a link can announce any number of them. */
   static final int INSTANCES_MAX = 1_000;
 
   /** Section 6: a unicast response counts only this soon after a query. */
@@ -53,8 +53,8 @@ final class Browser implements AutoCloseable {
   static final long FIRST_RESPONSES_MILLIS = 3_000;
 
   /**
-   * After this time without its link, a node is no longer a source, as if it had failed. Otherwise
-   * one unplugged member would keep its types unknown in the whole cluster.
+   * How long a node may be without its link before it stops counting as a source, as if it had
+   * failed. Otherwise one unplugged member would keep its types unknown in the whole cluster.
    */
   static final long DOWN_MILLIS_MAX = 120_000;
 
@@ -85,7 +85,7 @@ final class Browser implements AutoCloseable {
   private long restarts;
   private long droppedPackets;
 
-  /** The interface's latest addresses, which are kept while it is down. */
+  /** The interface's latest addresses. They are kept while the interface is down. */
   private List<LinkAddress> subnets = List.of();
 
   private Map<String, Resolved> resolved = Map.of();
@@ -95,8 +95,10 @@ final class Browser implements AutoCloseable {
   private long unicastUntil = Long.MIN_VALUE;
 
   /**
-   * @param browsed such as {@code _ipp._tcp}
-   * @param wallClock the clock of JmDNS's records
+   * Creates a browser.
+   *
+   * @param browsed the service types, such as {@code _ipp._tcp}
+   * @param wallClock the clock that JmDNS's records use
    */
   Browser(List<String> browsed, MdnsOutbox outbox, LongSupplier wallClock) {
     this.outbox = outbox;
@@ -106,7 +108,7 @@ final class Browser implements AutoCloseable {
     cache = new BrowserCache(types);
   }
 
-  /** Takes any packet of the link; returns whether it may change the result of a scan. */
+  /** Handles any packet of the link, and returns whether it may change the result of a scan. */
   boolean onMessage(long now, PacketSource from, MdnsMessage message, byte[] packet) {
     // Section 11: routers do not forward the group, but any host can send to our address.
     boolean onLink = !from.direct() || (from.isInSubnet() && now <= unicastUntil);
@@ -155,12 +157,12 @@ final class Browser implements AutoCloseable {
     return new Scan(instances, complete && instances.size() < INSTANCES_MAX, beyondLimit);
   }
 
-  /** How often JmDNS was replaced. */
+  /** Returns how often JmDNS was replaced. */
   long restarts() {
     return restarts;
   }
 
-  /** How many responses and records were dropped at a limit. */
+  /** Returns how many responses and records were dropped at a limit. */
   long overflows() {
     return droppedPackets + cache.rejected();
   }
@@ -197,7 +199,10 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** The instances by ID in lower case. Adds the questions for missing records. */
+  /**
+   * Returns the instances by their lower-case ID, and adds the questions for missing records to
+   * {@code open}.
+   */
   private Map<String, Resolved> resolveAll(Map<Key, List<DNSRecord>> records, Set<Key> open) {
     Map<String, Resolved> all = new LinkedHashMap<>();
     for (String type : types) {
@@ -257,7 +262,7 @@ final class Browser implements AutoCloseable {
         new DiscoveredInstance(label, type, host, address, srv.getPort(), attributes), used);
   }
 
-  /** Null unless the name is a valid instance name of the type. */
+  /** Returns the instance's label, or null if the name is not a valid instance name of the type. */
   private static @Nullable String label(String type, String name) {
     int end = name.length() - type.length() - 1;
     if (!name.regionMatches(true, end, "." + type, 0, type.length() + 1)) {
@@ -268,12 +273,18 @@ final class Browser implements AutoCloseable {
     return valid ? label : null;
   }
 
-  /** JmDNS decodes a dot in a label as it is, but needs an escape to encode it. */
+  /**
+   * Returns the full name for a query. JmDNS decodes a dot in a label unchanged, but needs an
+   * escape to encode it.
+   */
   private static String fullName(String label, String type) {
     return label.replace(".", "\\.") + "." + type;
   }
 
-  /** A replaced record stays in the cache for another second (section 10.2). */
+  /**
+   * Returns the newest record of a set. A replaced record stays in the cache for another second
+   * (section 10.2).
+   */
   private static @Nullable DNSRecord latest(@Nullable List<DNSRecord> set) {
     return set == null
         ? null

@@ -24,9 +24,7 @@ final class BrowserCache extends DNSCache {
   private int records;
   private long rejected;
 
-  /**
-   * @param types such as {@code _ipp._tcp.local.}
-   */
+  /** Creates a cache for the given types, such as {@code _ipp._tcp.local.} */
   BrowserCache(List<String> types) {
     this.types = types;
   }
@@ -36,12 +34,15 @@ final class BrowserCache extends DNSCache {
     return record.getName().toLowerCase(Locale.ROOT);
   }
 
-  /** The target of an SRV record in lower case. */
+  /** Returns the target of an SRV record in lower case. */
   static String hostOf(DNSRecord service) {
     return service.getServiceInfo().getServer().toLowerCase(Locale.ROOT);
   }
 
-  /** JmDNS ignores the data, and so applies the goodbye for one address to another one. */
+  /**
+   * Finds a record by its data too. JmDNS ignores the data, and would apply the goodbye for one
+   * address to another.
+   */
   @Override
   public @Nullable DNSEntry getDNSEntry(DNSEntry record) {
     for (DNSEntry cached : getDNSEntryList(record.getKey())) {
@@ -65,7 +66,10 @@ final class BrowserCache extends DNSCache {
     return super.addDNSEntry(record);
   }
 
-  /** JmDNS adds the addresses of a response after its SRV records. */
+  /**
+   * Returns whether a record belongs to a browsed type or to one of its hosts. JmDNS adds the
+   * addresses of a response after its SRV records.
+   */
   private boolean isWanted(DNSEntry record) {
     String name = nameOf(record);
     return switch (record.getRecordType()) {
@@ -87,7 +91,7 @@ final class BrowserCache extends DNSCache {
     return records >= RECORDS_MAX;
   }
 
-  /** How many records were rejected because the cache was full. */
+  /** Returns how many records were rejected because the cache was full. */
   synchronized long rejected() {
     return rejected;
   }

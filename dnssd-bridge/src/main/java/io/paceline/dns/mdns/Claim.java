@@ -42,7 +42,7 @@ final class Claim {
     return publication;
   }
 
-  /** The name on the link. */
+  /** Returns the name on the link. */
   Name name() {
     return name;
   }
@@ -51,7 +51,7 @@ final class Claim {
     return attempt > 1;
   }
 
-  /** The publication's records, with the names on the link. */
+  /** Returns the publication's records, with the names on the link. */
   List<LinkRecord> records() {
     return records;
   }
@@ -75,8 +75,9 @@ final class Claim {
   }
 
   /**
-   * The first probe requests a unicast response, which no rate limit delays (section 8.1). The
-   * others do not, because another responder on this host may receive it instead (section 15.1).
+   * Returns the next probe's question. The first probe requests a unicast response, which no rate
+   * limit delays (section 8.1). The others do not, because another responder on this host may
+   * receive it instead (section 15.1).
    */
   Question nextProbe() {
     return new Question(
@@ -96,12 +97,12 @@ final class Claim {
     return records.stream().sorted(LinkRecord.TIE_BREAK).toArray(LinkRecord[]::new);
   }
 
-  /** Takes effect with {@link #resolve}. */
+  /** Replaces the publication. The change takes effect with {@link #resolve}. */
   void update(Publication changed) {
     publication = changed;
   }
 
-  /** Takes effect with {@link #resolve}. */
+  /** Chooses the next name after a conflict. The change takes effect with {@link #resolve}. */
   void rename() {
     name = publication.name(++attempt);
   }

@@ -43,12 +43,12 @@ final class Claims {
     return byPublication.values();
   }
 
-  /** The claim that uses a name on the link. */
+  /** Returns the claim that uses a name on the link. */
   @Nullable Claim at(Name name) {
     return byName.get(name);
   }
 
-  /** Replaces the publications. New ones share a start, so that they share their packets. */
+  /** Replaces the publications. New ones start together, so that they can share packets. */
   void publish(long now, Collection<Publication> publications, Set<Bytes> hostAddresses) {
     this.hostAddresses = hostAddresses;
     Map<Name, Publication> wanted = new LinkedHashMap<>();
@@ -86,7 +86,10 @@ final class Claims {
     all().forEach(claim -> claim.restart(firstProbe));
   }
 
-  /** The claim of an instance's SRV target, while that name may still belong to another host. */
+  /**
+   * Returns the claim of an instance's SRV target, while that name may still belong to another
+   * host.
+   */
   @Nullable Claim unverifiedTarget(Claim instance) {
     for (LinkRecord record : instance.uniqueRecords()) {
       Claim host = byName.get(record.target());
@@ -97,7 +100,7 @@ final class Claims {
     return null;
   }
 
-  /** Another host probes for a name (section 8.2). */
+  /** Handles another host's probe for a name (section 8.2). */
   void onProbe(long now, Name name, List<LinkRecord> proposal) {
     Claim claim = byName.get(name);
     if (claim != null
@@ -108,7 +111,10 @@ final class Claims {
     }
   }
 
-  /** Any type conflicts with a probe (section 8.1), afterwards only our types do (section 9). */
+  /**
+   * Returns whether a received record conflicts with a claim. During probing any type does (section
+   * 8.1); afterwards only our own types do (section 9).
+   */
   boolean conflicts(Claim claim, LinkRecord received) {
     if (isConsistent(claim, received)) {
       return false;
@@ -130,7 +136,10 @@ final class Claims {
     return record.isAddress() && hostAddresses.contains(record.data());
   }
 
-  /** An established name is probed again, and one that is being probed is given up. */
+  /**
+   * Handles a conflict. An established name is probed again, and a name that is being probed is
+   * given up.
+   */
   void onConflict(long now, Claim claim) {
     conflicts.add(now);
     boolean backingOff = now < backoffUntil;

@@ -25,8 +25,9 @@ record DiscoveredInstance(
     String label, String type, String host, InetAddress address, int port, TxtAttributes text) {
 
   /**
-   * The address to import: one in the link's subnets if possible, because many hosts also announce
-   * that of a Docker bridge; then IPv4 before IPv6. Empty if no member could use any of them.
+   * Chooses the address to import. An address in the link's subnets is preferred, because many
+   * hosts also announce the address of a Docker bridge. After that, IPv4 is preferred. The result
+   * is empty if no member could use any of them.
    */
   static Optional<InetAddress> choose(Collection<InetAddress> announced, List<LinkAddress> link) {
     return announced.stream()
@@ -58,7 +59,7 @@ record DiscoveredInstance(
     return type.substring(1, type.indexOf('.'));
   }
 
-  /** The catalog's ID: the full name on the link. */
+  /** Returns the catalog's ID: the full name on the link. */
   String id() {
     return label + "." + type.substring(0, type.length() - 1);
   }
@@ -68,7 +69,7 @@ record DiscoveredInstance(
   }
 
   /**
-   * The catalog's form.
+   * Converts this to an instance of the catalog.
    *
    * @throws IllegalArgumentException if the catalog cannot hold it
    */

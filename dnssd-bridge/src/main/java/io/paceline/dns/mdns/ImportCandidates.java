@@ -28,7 +28,7 @@ final class ImportCandidates {
   /** Leaves room for the host of every instance on the link, and for as many that have gone. */
   private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
 
-  /** What a conflict appends to a host name. */
+  /** The suffix that a name conflict appends to a host name. */
   private static final Pattern ATTEMPT = Pattern.compile("-[0-9]+(?=\\.local\\.$)");
 
   private final String node;
@@ -52,7 +52,7 @@ final class ImportCandidates {
     }
   }
 
-  /** The instances that this node should register. */
+  /** Returns the instances that this node should register. */
   List<DiscoveredInstance> select(List<DiscoveredInstance> onLink, CatalogSnapshot catalog) {
     Map<String, Registered> services = new HashMap<>();
     onLink.forEach(one -> services.computeIfAbsent(one.service(), s -> new Registered(catalog, s)));
@@ -73,7 +73,10 @@ final class ImportCandidates {
         .toList();
   }
 
-  /** Before the first complete catalog, any Paceline on the link may be a member. */
+  /**
+   * Returns whether a member may have published the instance. Until the catalog is complete, any
+   * Paceline process on the link may be a member.
+   */
   private boolean mayBeFromCluster(DiscoveredInstance instance, CatalogSnapshot catalog) {
     return memberHosts.contains(instance.host())
         || instance.host().startsWith(Publications.ADDRESS_HOST_PREFIX)
@@ -93,7 +96,9 @@ final class ImportCandidates {
 
   /** The catalog's instances of one service. */
   private final class Registered {
-    /** Those that were not imported, by the name that a member would publish them under. */
+    /**
+     * The instances that were not imported, by the name under which a member would publish them.
+     */
     private final Map<String, ServiceEntry> originals = new HashMap<>();
 
     private final Set<String> importedByPeer = new HashSet<>();

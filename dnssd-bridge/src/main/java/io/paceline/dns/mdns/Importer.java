@@ -33,7 +33,9 @@ final class Importer {
   /** How long the imports of an earlier run wait for the link: the usual TTL of an SRV record. */
   static final long RESTORED_MILLIS_MAX = 120_000;
 
-  /** A full catalog would otherwise reject the same instances in every pass. */
+  /**
+   * The retry delay, without which a full catalog would reject the same instances in every pass.
+   */
   private static final long RETRY_MILLIS = 10_000;
 
   /** The IDs of the imports, and how many instances could not be imported. */
@@ -59,7 +61,8 @@ final class Importer {
   private volatile Status status = new Status(List.of(), 0);
 
   /**
-   * @param catalog shows the registry; the members decide in it which of them imports an instance
+   * Creates an importer. The catalog must show the registry, because the members use it to decide
+   * which of them imports an instance.
    */
   Importer(
       Set<String> services,

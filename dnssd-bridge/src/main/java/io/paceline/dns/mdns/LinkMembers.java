@@ -35,7 +35,7 @@ public final class LinkMembers implements AutoCloseable {
 
   static final Name TYPE = Name.fromConstantString("_paceline._tcp.local.");
 
-  /** Java has no notification of changed interfaces. */
+  /** How often the interface is polled, because Java has no notification of changes. */
   private static final long POLL_MILLIS = 2_000;
 
   /** Probing takes at most a second (RFC 6762 section 8.1), once the interface is usable. */
@@ -84,8 +84,8 @@ public final class LinkMembers implements AutoCloseable {
   }
 
   /**
-   * The published addresses, including this one. It waits until this one is published, so of two
-   * processes that start together, at least one finds the other.
+   * Returns the published addresses, including the local one. It waits until the local one is
+   * published, so of two processes that start together, at least one finds the other.
    *
    * @throws IOException if the interface cannot be used
    */
@@ -127,7 +127,7 @@ public final class LinkMembers implements AutoCloseable {
     }
   }
 
-  /** Returns when the goodbyes are sent. Idempotent. */
+  /** Sends the goodbyes, and blocks until they are sent. Idempotent. */
   @Override
   public void close() {
     closed = true;

@@ -46,7 +46,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     return new LinkRecord(name, Type.PTR, Bytes.EMPTY, target);
   }
 
-  /** Asserts that a name has only these types (section 6.1). */
+  /** Creates an NSEC record, which asserts that a name has only the given types (section 6.1). */
   static LinkRecord negative(Name name, int[] types) {
     return negative(name, new NSECRecord(name, DClass.IN, 0, name, types).rdataToWireCanonical());
   }
@@ -72,7 +72,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     return type == Type.A || type == Type.AAAA;
   }
 
-  /** The TTL that section 10 recommends. */
+  /** Returns the TTL that section 10 recommends. */
   int ttlSeconds() {
     return type == Type.PTR || type == Type.TXT ? OTHER_TTL_SECONDS : HOST_TTL_SECONDS;
   }

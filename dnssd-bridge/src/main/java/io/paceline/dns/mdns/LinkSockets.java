@@ -27,10 +27,9 @@ import org.slf4j.LoggerFactory;
 final class LinkSockets implements MdnsOutbox, AutoCloseable {
   /*
    * Java reports neither the destination nor the interface of a datagram, and RFC 6762 section 11
-   * needs both. So the socket tells them:
-   *
-   * 1. One socket per family is bound to the group, and receives only this interface's multicast.
-   * 2. One socket per address receives direct queries, and sends.
+   * needs both. So they are inferred from the socket: 1. One socket per family is bound to the
+   * group, and receives only this interface's multicast. 2. One socket per address receives direct
+   * queries, and sends.
    */
   private static final Logger log = LoggerFactory.getLogger(LinkSockets.class);
 
@@ -58,7 +57,10 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   private int index;
   private int mtu = ETHERNET_MTU;
 
-  /** The owner of the selector runs the attachment of each ready key, which calls the receiver. */
+  /**
+   * Creates the sockets. The selector's owner must run the attachment of each ready key, which
+   * calls the receiver.
+   */
   LinkSockets(Selector selector, BiConsumer<PacketSource, byte[]> receiver) {
     this.selector = selector;
     this.receiver = receiver;
@@ -127,7 +129,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     byAddress.put(own, sender);
   }
 
-  /** The multicast group of an address's family, on the interface with this index. */
+  /** Returns the multicast group of an address's family, on the interface with this index. */
   static InetSocketAddress group(InetAddress address, int index) throws IOException {
     InetAddress group =
         address instanceof Inet4Address

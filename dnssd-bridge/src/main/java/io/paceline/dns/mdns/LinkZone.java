@@ -46,7 +46,7 @@ final class LinkZone {
     group.records().forEach(record -> byRecord.put(record, group));
   }
 
-  /** Null if the record is not ours. */
+  /** Returns the group of a record, or null if the record is not ours. */
   @Nullable RecordGroup groupOf(LinkRecord record) {
     return byRecord.get(record);
   }
@@ -67,7 +67,9 @@ final class LinkZone {
     return answers.isEmpty() && negative != null ? List.of(negative) : answers;
   }
 
-  /** What a client would query next (RFC 6763 section 12, RFC 6762 section 6.2). */
+  /**
+   * Returns the records that a client would query next (RFC 6763 section 12, RFC 6762 section 6.2).
+   */
   Set<RecordGroup> additional(Collection<RecordGroup> answers) {
     Set<RecordGroup> additional = new LinkedHashSet<>();
     answers.forEach(answer -> follow(answer.first(), additional));

@@ -39,7 +39,7 @@ import org.xbill.DNS.Name;
 public final class MdnsDriver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
 
-  /** Java has no notification of changed interfaces. */
+  /** How often the interfaces are polled, because Java has no notification of changes. */
   private static final long POLL_MILLIS = 2_000;
 
   /** Each pass covers all publications, so a burst of changes is taken in a few batches. */
@@ -81,8 +81,9 @@ public final class MdnsDriver implements AutoCloseable {
   /**
    * Starts the thread.
    *
-   * @param catalog shows the registry's instances, and those of the other members
-   * @param incomplete is told the browsed services whose imports are incomplete
+   * @param catalog the catalog, which shows the registry's instances, and those of the other
+   *     members
+   * @param incomplete receives the browsed services whose imports are incomplete
    */
   public MdnsDriver(
       MdnsConfig config,
@@ -112,7 +113,7 @@ public final class MdnsDriver implements AutoCloseable {
     thread.newThread(this::run).start();
   }
 
-  /** This host's name on the first link that has one. */
+  /** Returns this host's name on the first link that has one. */
   public Optional<String> hostName() {
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))
@@ -120,7 +121,7 @@ public final class MdnsDriver implements AutoCloseable {
         .findFirst();
   }
 
-  /** The instance names on all links. */
+  /** Returns the instance names on all links. */
   public List<String> published() {
     return links.stream()
         .flatMap(link -> link.established().values().stream())
@@ -130,27 +131,27 @@ public final class MdnsDriver implements AutoCloseable {
         .toList();
   }
 
-  /** The IDs of the instances that cannot be published. */
+  /** Returns the IDs of the instances that cannot be published. */
   public List<String> rejected() {
     return List.copyOf(rejected.keySet());
   }
 
-  /** The IDs of the imported instances. */
+  /** Returns the IDs of the imported instances. */
   public List<String> imported() {
     return importer.status().imported();
   }
 
-  /** How many instances could not be imported. */
+  /** Returns how many instances could not be imported. */
   public long dropped() {
     return importer.status().dropped();
   }
 
-  /** How many responses and records the browser dropped at a limit. */
+  /** Returns how many responses and records the browser dropped at a limit. */
   public long overflows() {
     return overflows;
   }
 
-  /** How often JmDNS was replaced. */
+  /** Returns how often JmDNS was replaced. */
   public long restarts() {
     return restarts;
   }
@@ -222,7 +223,7 @@ public final class MdnsDriver implements AutoCloseable {
     return deadline;
   }
 
-  /** A failure here must not delay the responders. */
+  /** Scans for imports. A failure here must not delay the responders. */
   private void scan() {
     try {
       hostName().ifPresent(importer::onOwnHost);
@@ -267,7 +268,7 @@ public final class MdnsDriver implements AutoCloseable {
     rejected = reasons;
   }
 
-  /** Returns when the goodbyes are sent. Idempotent. */
+  /** Sends the goodbyes, and blocks until they are sent. Idempotent. */
   @Override
   public void close() {
     watch.close();

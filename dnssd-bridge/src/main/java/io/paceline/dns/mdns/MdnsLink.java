@@ -50,7 +50,7 @@ final class MdnsLink implements AutoCloseable {
     responder = new MdnsResponder(sockets, new SplittableRandom());
   }
 
-  /** Empty while the interface is unusable. */
+  /** Returns the interface's addresses, or an empty list while it is unusable. */
   List<LinkAddress> addresses() {
     return sockets.addresses();
   }

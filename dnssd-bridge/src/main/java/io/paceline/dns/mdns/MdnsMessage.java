@@ -26,7 +26,7 @@ record MdnsMessage(
     int id, int flags, List<Question> questions, List<Entry> entries, int ednsBytes) {
   static final int PORT = 5353;
 
-  /** Section 17. */
+  /** The size limit of a message (section 17). */
   static final int BYTES_MAX = 9_000;
 
   static final int RESPONSE = 0x8000;
@@ -103,7 +103,10 @@ record MdnsMessage(
     return new LinkRecord(name, type, Bytes.wrap(fixed), target);
   }
 
-  /** Any other message must be ignored (sections 18.3 and 18.11). */
+  /**
+   * Returns whether opcode and rcode are 0. Any other message must be ignored (sections 18.3 and
+   * 18.11).
+   */
   boolean isStandard() {
     return (flags & OPCODE_AND_RCODE) == 0;
   }

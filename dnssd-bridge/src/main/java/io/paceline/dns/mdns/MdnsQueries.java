@@ -17,7 +17,7 @@ import org.xbill.DNS.Name;
  * sections 5.4 to 7.2). Not thread-safe.
  */
 final class MdnsQueries {
-  /** Further sources get their response without a delay. */
+  /** The limit on sources with a delayed response. Further sources get theirs without a delay. */
   static final int DELAYED_MAX = 32;
 
   private static final int SHARED_DELAY_MILLIS = 20;
@@ -109,7 +109,10 @@ final class MdnsQueries {
     }
   }
 
-  /** Queries that arrive close together get one deadline, and so one response (section 6.4). */
+  /**
+   * Returns the deadline of a delayed response. Queries that arrive close together share a
+   * deadline, and so get one response (section 6.4).
+   */
   private long aggregated(long now) {
     if (sharedDeadline < now + SHARED_DELAY_MILLIS) {
       sharedDeadline = jittered(now + SHARED_DELAY_MILLIS);

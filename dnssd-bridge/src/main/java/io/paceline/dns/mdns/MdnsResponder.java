@@ -32,7 +32,7 @@ final class MdnsResponder {
   private final Responses responses;
   private final MdnsQueries queries;
 
-  /** The records that caches on the link may hold. Each needs a goodbye in the end. */
+  /** The records that caches on the link may hold. Each will need a goodbye eventually. */
   private final Set<LinkRecord> cached = new LinkedHashSet<>();
 
   private Map<Name, Name> established = Map.of();
@@ -59,7 +59,7 @@ final class MdnsResponder {
     refresh(now);
   }
 
-  /** The interface may be on another link now, so all names are probed again (section 8). */
+  /** Probes all names again, because the interface may be on another link now (section 8). */
   void onLinkChange(long now) {
     claims.restartAll(now);
     refresh(now);
@@ -144,7 +144,10 @@ final class MdnsResponder {
     }
   }
 
-  /** Goodbyes for a lost name would remove the winner's identical records from the caches. */
+  /**
+   * Skips the goodbyes for a lost name, which would remove the winner's identical records from
+   * caches.
+   */
   private void skipGoodbyes(Claim lost) {
     lost.uniqueRecords().forEach(cached::remove);
     cached.remove(LinkRecord.pointer(new Name(lost.name(), 1), lost.name()));
@@ -197,7 +200,10 @@ final class MdnsResponder {
         .forEach(packet -> outbox.multicast(packet.toBytes()));
   }
 
-  /** Section 8.4: the cache-flush bit of the new record removes the old one. */
+  /**
+   * Returns whether a record needs no goodbye, because the cache-flush bit of its replacement
+   * removes it (section 8.4).
+   */
   private boolean isReplaced(LinkRecord old) {
     Claim claim = claims.at(old.name());
     return claim != null && claim.uniqueRecords().stream().anyMatch(r -> r.type() == old.type());

@@ -31,7 +31,10 @@ final class MemberQuery {
 
   private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-  /** Further responses are not read. It exceeds what a node uses, so the node reports the limit. */
+  /**
+   * The limit on responses that are read. It exceeds what a node uses, so the node reports its own
+   * limit first.
+   */
   private static final int MEMBERS_MAX = 2_048;
 
   private final InetSocketAddress self;
@@ -106,7 +109,10 @@ final class MemberQuery {
     }
   }
 
-  /** A responder must not make this process connect to other networks. */
+  /**
+   * Returns whether an address is on this link. A responder must not make this process connect to
+   * other networks.
+   */
   private boolean isOnLink(byte[] ip) {
     return subnets.stream().anyMatch(subnet -> subnet.subnetContains(ip));
   }

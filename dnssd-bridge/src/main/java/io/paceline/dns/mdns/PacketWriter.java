@@ -39,7 +39,10 @@ final class PacketWriter {
   private final int[] counts = new int[4];
   private int flags;
 
-  /** Nothing can follow a rejected record, because {@link #names} still points into it. */
+  /**
+   * Whether a record did not fit. Nothing can follow then, because {@link #names} still points into
+   * that record.
+   */
   private boolean full;
 
   PacketWriter(Kind kind, int bytesMax) {
@@ -49,7 +52,10 @@ final class PacketWriter {
     out.writeByteArray(new byte[HEADER_BYTES]);
   }
 
-  /** As many responses or goodbyes as the answers need. Each may still have room. */
+  /**
+   * Splits answers into as many response or goodbye packets as they need. Each packet may still
+   * have room.
+   */
   static List<PacketWriter> split(Kind kind, Collection<RecordGroup> answers, int bytesMax) {
     List<PacketWriter> packets = new ArrayList<>();
     PacketWriter last = null;

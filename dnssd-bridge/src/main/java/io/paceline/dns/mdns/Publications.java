@@ -44,12 +44,12 @@ final class Publications {
 
   static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
 
-  /** Begins the default host name of a member. */
+  /** The prefix of a member's default host name. */
   static final String HOST_PREFIX = "paceline-";
 
   /**
-   * Begins the host name of an address that is not this host's. All members derive the same name,
-   * and it is never the name of a real host.
+   * The prefix of the host name for an address that does not belong to this host. All members
+   * derive the same name, and it is never the name of a real host.
    */
   static final String ADDRESS_HOST_PREFIX = HOST_PREFIX + "addr-";
 
@@ -67,8 +67,10 @@ final class Publications {
   private final Map<String, String> rejected = new LinkedHashMap<>();
 
   /**
+   * Derives the publications.
+   *
    * @param link the interface's addresses, at least one
-   * @param catalog the instances of a service
+   * @param catalog returns the instances of a service
    */
   Publications(
       MdnsConfig config,

@@ -39,12 +39,12 @@ final class QuerySchedule<Q> {
     return due;
   }
 
-  /** All questions count as new. */
+  /** Restarts the schedule of all questions. */
   void restart() {
     asked.clear();
   }
 
-  /** The question counts as new. */
+  /** Restarts the schedule of one question. */
   void restart(Q question) {
     asked.remove(question);
   }

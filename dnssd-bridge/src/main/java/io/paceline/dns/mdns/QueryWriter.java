@@ -9,7 +9,7 @@ import javax.jmdns.impl.DNSRecord;
 /** Multicasts questions and then known answers, in as many packets as JmDNS needs for them. */
 final class QueryWriter {
   private interface Addition {
-    /** Throws if the packet is full. */
+    /** Adds this item to a packet, and throws if the packet is full. */
     void addTo(DNSOutgoing packet) throws IOException;
   }
 
@@ -25,7 +25,10 @@ final class QueryWriter {
     add(out -> out.addQuestion(question), 0);
   }
 
-  /** The TC bit tells responders that more known answers follow (RFC 6762 section 7.2). */
+  /**
+   * Adds a known answer. If it needs another packet, the TC bit tells responders that more follow
+   * (RFC 6762 section 7.2).
+   */
   void addKnownAnswer(DNSRecord record) {
     add(out -> out.addAnswer(record, 0), MdnsMessage.TRUNCATED);
   }

@@ -11,7 +11,7 @@ record RecordGroup(List<LinkRecord> records) {
     this(List.of(only));
   }
 
-  /** Stands for the group's name, type and TTL. */
+  /** Returns the first record, which represents the group's name, type and TTL. */
   LinkRecord first() {
     return records.get(0);
   }

@@ -59,7 +59,7 @@ final class Responses {
     due.merge(group, earliest(now, group, Claim.PROBE_INTERVAL_MILLIS), Math::min);
   }
 
-  /** This responder or another one has multicast the records (section 7.4). */
+  /** Records that this responder or another one has multicast the records (section 7.4). */
   void onMulticast(long now, RecordGroup group) {
     lastMulticast.put(group, now);
     due.remove(group);
@@ -90,7 +90,7 @@ final class Responses {
     send(answers, group -> true, packet -> sendLimited(now, to, packet));
   }
 
-  /** A conventional resolver expects NODATA instead of an NSEC record. */
+  /** Responds to a conventional resolver, which expects NODATA instead of an NSEC record. */
   void legacy(long now, PacketSource to, MdnsMessage query, Collection<RecordGroup> answers) {
     List<RecordGroup> positive = answers.stream().filter(g -> !isNegative(g)).toList();
     Set<RecordGroup> additional = zone.additional(positive);

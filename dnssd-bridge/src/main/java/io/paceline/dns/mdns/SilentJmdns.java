@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * family, and accepts packets from any source (ADR 81). Thread-safe.
  */
 final class SilentJmdns implements AutoCloseable {
-  /** Like a socket's buffer, the queue drops what exceeds it. */
+  /** The size of the queue. Like a socket's buffer, it drops what does not fit. */
   private static final int QUEUED_MAX = 512;
 
   private final DNSCache cache;
@@ -67,7 +67,7 @@ final class SilentJmdns implements AutoCloseable {
     jmdns.close();
   }
 
-  /** Is never bound. */
+  /** A socket that is never bound, and reads from the queue instead. */
   private final class QueueSocket extends MulticastSocket {
     QueueSocket() throws IOException {
       super((SocketAddress) null);
@@ -94,7 +94,10 @@ final class SilentJmdns implements AutoCloseable {
     }
   }
 
-  /** Has no fields, because the superclass's constructor already starts the reading thread. */
+  /**
+   * This class has no fields, because the superclass's constructor already starts the reading
+   * thread.
+   */
   private final class Reader extends JmDNSImpl {
     /** JmDNS always opens sockets. At a link's address, they would take the responder's queries. */
     Reader() throws IOException {

@@ -1,5 +1,5 @@
 /**
- * Multicast DNS (RFC 6762). {@code Publisher} runs a responder on each link; {@code Importer}
+ * Multicast DNS (RFC 6762). {@code MdnsDriver} runs a responder on each link; {@code Importer}
  * registers what JmDNS finds there.
  */
 @NullMarked

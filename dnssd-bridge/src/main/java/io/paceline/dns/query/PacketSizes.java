@@ -39,10 +39,11 @@ final class PacketSizes {
   private long knownSinceSeconds;
 
   /**
-   * How large a response may be.
+   * Returns the maximum size of a response.
    *
-   * @param accepted the largest that the client accepts
-   * @param otherwise the limit where one packet cannot carry that much, or it is not known
+   * @param accepted the largest size that the client accepts
+   * @param otherwise the limit to use if one packet cannot carry that much, or if the path MTU is
+   *     unknown
    */
   int payloadMax(InetAddress client, int accepted, int otherwise, long nowSeconds) {
     if (nowSeconds - knownSinceSeconds >= CACHE_SECONDS || known.size() >= CLIENTS_MAX) {
@@ -53,7 +54,7 @@ final class PacketSizes {
     return wanted <= known.computeIfAbsent(client, PacketSizes::find) ? wanted : otherwise;
   }
 
-  /** The largest payload that needs no fragments; 0 if it is not known. */
+  /** Returns the largest payload that needs no fragmentation, or 0 if it is unknown. */
   private static int find(InetAddress client) {
     if (!Epoll.isAvailable()) {
       return 0;

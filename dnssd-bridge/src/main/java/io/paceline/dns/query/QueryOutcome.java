@@ -8,7 +8,7 @@ import io.paceline.dns.zone.ServiceLoads;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What the {@link QueryProcessor} has made of a message. */
+/** The result of the {@link QueryProcessor} for one message. */
 public sealed interface QueryOutcome {
   /**
    * The response is ready.
@@ -17,7 +17,7 @@ public sealed interface QueryOutcome {
    */
   record Answered(WireBuffer response) implements QueryOutcome {}
 
-  /** No response is sent: the message is no query, or is beyond the rate limit. */
+  /** No response is sent: the message is not a query, or exceeds the rate limit. */
   record Dropped() implements QueryOutcome {}
 
   /** The response needs work that the processor cannot do. */
@@ -32,11 +32,12 @@ public sealed interface QueryOutcome {
   /**
    * The name is outside our zones, so a recursor must answer.
    *
-   * @param freshness not current if the catalog might have the name, which is that of an address
+   * @param freshness not current if the catalog might have the name, which can only be a reverse
+   *     name
    */
   record Forwarded(DnsQuery query, Freshness freshness) implements Deferred {}
 
-  /** The catalog is about to learn what the query asks for. */
+  /** The query must wait until the catalog has loaded the service. */
   record AwaitsLoad(DnsQuery query, ServiceLoads loads, CompletableFuture<Void> loaded)
       implements Deferred {}
 

@@ -57,7 +57,10 @@ import org.xbill.DNS.Type;
 public final class QueryProcessor {
   private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
 
-  /** Further queries are answered from what is known already. Each waits a second at most. */
+  /**
+   * The limit on queries that wait for a load, each for at most a second. Further queries are
+   * answered from what is already known.
+   */
   static final int AWAITING_LOAD_MAX = 1_024;
 
   private static final int UDP_BYTES = 512;
@@ -148,7 +151,8 @@ public final class QueryProcessor {
   /**
    * Looks a deferred query up, now that its service or its host names have arrived.
    *
-   * @param mayWait whether to wait for others that it leads to; if not, they are left out
+   * @param mayWait whether to wait for further services or names that it leads to; otherwise they
+   *     are omitted
    */
   public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
     if (deferred instanceof AwaitsLoad waiting) {
@@ -158,12 +162,12 @@ public final class QueryProcessor {
     return lookUp(deferred.query(), null, mayWait, nowEpochMillis);
   }
 
-  /** Where the records of {@link AwaitsHosts#missing} are expected. */
+  /** Returns the cache into which the records of {@link AwaitsHosts#missing} must be put. */
   public HostCache hosts() {
     return hosts;
   }
 
-  /** The message for a recursor. */
+  /** Returns the query to send to a recursor. */
   public byte[] upstreamQuery(Forwarded forwarded) {
     return forwardingWriter.upstreamQuery(forwarded.query());
   }
@@ -199,7 +203,7 @@ public final class QueryProcessor {
     }
   }
 
-  /** Only a response that could be reflected to a victim is limited. */
+  /** Applies the rate limit, but only to a response that could be reflected to a victim. */
   private ResponseRateLimit.Verdict limitRate(DnsQuery query, long nowSeconds) {
     if (rateLimit == null
         || query.overTcp
@@ -212,7 +216,7 @@ public final class QueryProcessor {
 
   // Finding the records.
 
-  /** The loads are null unless the query has waited for some. */
+  /** Looks a query up. {@code loads} is null unless the query has already waited for a load. */
   private QueryOutcome lookUp(
       DnsQuery query, @Nullable ServiceLoads loads, boolean mayWait, long nowEpochMillis) {
     try {
@@ -276,7 +280,7 @@ public final class QueryProcessor {
     return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
   }
 
-  /** A bug fails this query only; the server keeps answering others. */
+  /** Handles a bug. It fails only this query, and the server keeps answering others. */
   private void onInternalError(DnsQuery query, Throwable error) {
     if (counters.countFailure(System.nanoTime())) {
       log.error("could not answer a query of type {}", query.type, error);
@@ -297,7 +301,7 @@ public final class QueryProcessor {
 
   // Writing the response.
 
-  /** Records that are not current are marked as stale, or withheld. */
+  /** Writes the records. If they are not current, they are marked as stale or withheld. */
   private Answered writeRecords(
       DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
     Freshness freshness = found.freshness;

@@ -45,7 +45,7 @@ public final class ResponseRateLimit {
   private final byte[] network = new byte[8];
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
 
-  /** Null if the settings disable the limit. */
+  /** Creates the rate limit, or returns null if the settings disable it. */
   public static @Nullable ResponseRateLimit of(ClientLimits settings, RandomGenerator random) {
     return settings.responsesPerSecond() == Integer.MAX_VALUE
         ? null
@@ -110,7 +110,7 @@ public final class ResponseRateLimit {
     int bytes = address.length == 4 ? IPV4_NETWORK_BYTES : IPV6_NETWORK_BYTES;
     System.arraycopy(address, 0, network, 0, bytes);
     java.util.Arrays.fill(network, bytes, network.length, (byte) 0);
-    network[network.length - 1] = (byte) bytes; // one family's networks are not the other's
+    network[network.length - 1] = (byte) bytes; // keeps IPv4 and IPv6 networks distinct
     return (int) SipHash.hash(key0, key1, network) & (COUNTERS - 1);
   }
 }

@@ -35,8 +35,8 @@ final class SubsetOffset {
   private double lastOffset;
 
   /**
-   * @param node this server's own: a client on this host has the node's address, not that of the
-   *     loopback interface, which is the same on every host
+   * Creates the calculator for the server on the given node. A client on this host counts with the
+   * node's address, because the loopback address is the same on every host.
    */
   SubsetOffset(String node) {
     this.node = node;

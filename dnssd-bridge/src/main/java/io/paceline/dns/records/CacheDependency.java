@@ -20,7 +20,10 @@ import java.util.List;
 public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
-  /** When a drain or a warm-up changes the response without a catalog change. */
+  /**
+   * Returns when a drain or a warm-up will change the response, although the catalog stays the
+   * same.
+   */
   default long validUntilEpochMillis() {
     return Long.MAX_VALUE;
   }
@@ -40,7 +43,7 @@ public interface CacheDependency {
     return of(of(view), validUntilEpochMillis);
   }
 
-  /** A service in all datacenters, of which any may have no instance. */
+  /** Returns a dependency on a service in all datacenters, any of which may have no instance. */
   static CacheDependency ofService(
       CatalogSnapshot snapshot, String service, long validUntilEpochMillis) {
     CacheDependency here = of(snapshot.service(service));
@@ -50,7 +53,7 @@ public interface CacheDependency {
         validUntilEpochMillis);
   }
 
-  /** A dependency on time only. */
+  /** Returns a dependency on time only. */
   static CacheDependency until(long epochMillis) {
     return of(catalog -> true, epochMillis);
   }
@@ -69,14 +72,14 @@ public interface CacheDependency {
     };
   }
 
-  /** Both of them. */
+  /** Returns a dependency that is valid while both are. */
   default CacheDependency and(CacheDependency other) {
     return of(
         catalog -> isIn(catalog) && other.isIn(catalog),
         Math.min(validUntilEpochMillis(), other.validUntilEpochMillis()));
   }
 
-  /** A node of the local catalog, which has this freshness. */
+  /** Returns a dependency on a node of the local catalog, and on the catalog's freshness. */
   static CacheDependency of(NodeEntry node, Freshness freshness) {
     String name = node.name();
     ChangeToken token = ChangeToken.of(node);
@@ -85,7 +88,7 @@ public interface CacheDependency {
             && now.node(name).filter(token::refersTo).isPresent();
   }
 
-  /** The nodes of all datacenters. */
+  /** Returns a dependency on the nodes of all datacenters. */
   static CacheDependency ofNodes(CatalogSnapshot snapshot) {
     ChangeToken local = ChangeToken.of(snapshot.nodes());
     List<ChangeToken> remote = remoteNodes(snapshot);

@@ -18,8 +18,8 @@ import org.xbill.DNS.Record;
  * @param authority the zone's SOA in a negative response, its NS beside the SOA
  * @param additional the records that the client needs next, the most useful first: the end is
  *     dropped first
- * @param extendedError null for none
- * @param freshness of the catalog data that the response was made from
+ * @param extendedError the extended error, or null
+ * @param freshness the freshness of the catalog data that the response was made from
  * @param originBytes length of the zone's name, whose letter case the records repeat
  * @param dependency the catalog state that the response is valid for; null if it must not be cached
  */
@@ -47,9 +47,10 @@ public record DnsResponse(
   }
 
   /**
-   * The response for a name outside all our zones.
+   * Returns the response for a name outside all our zones.
    *
-   * @param freshness not current if the catalog might have the name, which is that of an address
+   * @param freshness not current if the catalog might have the name, which can only be a reverse
+   *     name
    */
   public static DnsResponse outsideZones(Freshness freshness) {
     return error(Rcode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, freshness);

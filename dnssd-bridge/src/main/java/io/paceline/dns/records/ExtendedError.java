@@ -40,7 +40,7 @@ public final class ExtendedError {
     this.data = Arrays.copyOf(out.array(), out.position());
   }
 
-  /** Why a catalog that is not current cannot answer. */
+  /** Returns the error that explains why a catalog that is not current cannot answer. */
   public static ExtendedError of(Freshness freshness) {
     int code = freshness.isStale() ? NO_REACHABLE_AUTHORITY_CODE : NOT_READY_CODE;
     return new ExtendedError(code, freshness.reason());

@@ -37,7 +37,8 @@ public final class InstanceName {
   public static List<String> of(List<ServiceEntry> entries) {
     List<String> names =
         new ArrayList<>(entries.stream().map(entry -> shortened(requested(entry))).toList());
-    // A copy gives way first, so that a host on an mDNS link cannot rename a registered instance.
+    // An imported copy yields first, so that a host on an mDNS link cannot rename a registered
+    // instance.
     if (replaceDuplicates(
             entries,
             names,
@@ -53,7 +54,7 @@ public final class InstanceName {
     return names;
   }
 
-  /** Returns whether there were any. */
+  /** Replaces duplicate names with their fallback, and returns whether there were any. */
   private static boolean replaceDuplicates(
       List<ServiceEntry> entries, List<String> names, Function<ServiceEntry, String> fallback) {
     Map<String, Integer> uses = new HashMap<>();
@@ -87,7 +88,10 @@ public final class InstanceName {
     return !name.isEmpty() && name.codePoints().noneMatch(Character::isISOControl);
   }
 
-  /** Simple clients, such as npm's bonjour-service, take a dot for the end of the label. */
+  /**
+   * Returns {@code id@node} without dots. Simple clients, such as npm's bonjour-service, treat a
+   * dot as the end of the label.
+   */
   private static String defaultName(ServiceEntry entry) {
     return exactName(entry).replace('.', '-');
   }

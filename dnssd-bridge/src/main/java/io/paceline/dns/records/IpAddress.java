@@ -26,7 +26,7 @@ public record IpAddress(Bytes bytes) {
     return bytes == null ? null : new IpAddress(Bytes.wrap(bytes));
   }
 
-  /** The address whose {@link #hex} this is; null if it is none. */
+  /** Parses the result of {@link #hex}, or returns null if the text is not an address. */
   public static @Nullable IpAddress parseHex(String hex) {
     if (hex.length() != 2 * IPV4_BYTES && hex.length() != 2 * IPV6_BYTES) {
       return null;

@@ -33,7 +33,7 @@ public final class Labels {
     return Collections.unmodifiableList(labels);
   }
 
-  /** One label in front of a name; null where the label or the whole would be too long. */
+  /** Prepends a label to a name. Returns null if the label or the result would be too long. */
   public static @Nullable Name prepend(String label, @Nullable Name name) {
     byte[] text = label.getBytes(StandardCharsets.UTF_8);
     if (name == null || text.length == 0 || text.length > BYTES_MAX) {
@@ -49,7 +49,7 @@ public final class Labels {
     return fromWire(wire);
   }
 
-  /** A name from bytes that are known to be one. */
+  /** Decodes a name from bytes that are known to be valid. */
   public static Name fromWire(byte[] wire) {
     try {
       return new Name(wire);
@@ -71,7 +71,7 @@ public final class Labels {
     }
   }
 
-  /** Each dot-separated part of a text as a label of its own in front of a name. */
+  /** Prepends each dot-separated part of a text to a name, as a separate label. */
   public static @Nullable Name prependDotted(String dotted, Name name) {
     @Nullable Name result = name;
     String[] parts = dotted.split("\\.", -1);

@@ -16,7 +16,7 @@ public record ServiceType(String service, Transport transport) {
   /** The names of services that DNS UPDATE may register. A dot would make their ids ambiguous. */
   public static final Pattern UPDATABLE = Pattern.compile("[A-Za-z0-9_-]+");
 
-  /** Reads two labels; null if they are no service type. */
+  /** Parses two labels, or returns null if they are not a service type. */
   public static @Nullable ServiceType parse(String service, String transport) {
     Transport parsed =
         switch (Names.lowerCase(transport)) {

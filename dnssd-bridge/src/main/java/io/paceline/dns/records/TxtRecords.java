@@ -55,7 +55,9 @@ public final class TxtRecords {
     return key.replace("`", "``").replace("=", "`=");
   }
 
-  /** A TXT record has at least one string, if an empty one (RFC 6763 section 6.1). */
+  /**
+   * Creates a TXT record. It has at least one string, which may be empty (RFC 6763 section 6.1).
+   */
   public static Record of(Name owner, long ttl, List<Bytes> strings) {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     for (Bytes string : strings.isEmpty() ? List.of(Bytes.EMPTY) : strings) {

@@ -19,8 +19,8 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The meta of an instance that keeps what a DNS UPDATE has sent and an instance cannot express, so
- * that every member can serve the records as they were sent (ADR 47). Any client may write these
+ * The metadata keys that store those parts of a DNS UPDATE that an instance has no field for. With
+ * them, every member can serve the records as they were sent (ADR 47). Any client may write these
  * keys, so they count only on an instance whose {@link Origin} is DNS UPDATE. Stateless.
  */
 public final class UpdateMeta {

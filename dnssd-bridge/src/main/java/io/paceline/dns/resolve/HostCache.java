@@ -28,7 +28,7 @@ public final class HostCache {
         }
       };
 
-  /** Null if the entry is missing or has expired. */
+  /** Returns the cached records, or null if the entry is missing or has expired. */
   @Nullable HostRecords find(HostQuery query, long nowEpochMillis) {
     HostRecords known = entries.get(query);
     return known == null || nowEpochMillis >= known.validUntilEpochMillis() ? null : known;
@@ -58,7 +58,7 @@ public final class HostCache {
       this.nowEpochMillis = nowEpochMillis;
     }
 
-    /** Null if a resolver must be queried first. */
+    /** Returns the records, or null if a resolver must be queried first. */
     public @Nullable HostRecords find(Name name, int type) {
       var query = new HostQuery(name, type);
       HostRecords found = cache.find(query, nowEpochMillis);

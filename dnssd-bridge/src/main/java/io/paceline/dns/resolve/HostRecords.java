@@ -117,7 +117,7 @@ public record HostRecords(
     return rcode == Rcode.SERVFAIL;
   }
 
-  /** Some of these records with their remaining TTL. */
+  /** Returns the given records with their remaining TTL. */
   public List<Record> withTtl(List<Record> some, long nowEpochMillis) {
     long ttl = Math.min(ttlSeconds, Math.max(0, validUntilEpochMillis - nowEpochMillis) / 1_000);
     return some.stream()

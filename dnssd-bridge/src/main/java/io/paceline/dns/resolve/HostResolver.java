@@ -28,9 +28,9 @@ import org.xbill.DNS.hosts.HostsFileParser;
 
 /**
  * Looks up host names outside our zones, and puts what it finds into a {@link HostCache}. Queries
- * that need the same name wait for one lookup; so a host name that is an alias of the very service
- * that is registered at it costs no more than a timeout. Without recursors, the hosts file comes
- * before the name servers. Owned by one event loop.
+ * that need the same name share one lookup. So a loop, in which a host name is an alias of the
+ * service that is registered at it, costs no more than a timeout. Without recursors, the hosts file
+ * comes before the name servers. Owned by one event loop.
  */
 public final class HostResolver {
   private static final Logger log = LoggerFactory.getLogger(HostResolver.class);
@@ -52,8 +52,8 @@ public final class HostResolver {
   /**
    * A lookup in progress.
    *
-   * @param done of the queries that wait for it
-   * @param timer ends it
+   * @param done the callbacks of the queries that wait for it
+   * @param timer the lookup's timeout
    */
   private record Lookup(List<Runnable> done, Future<?> timer) {}
 
@@ -112,7 +112,7 @@ public final class HostResolver {
     }
   }
 
-  /** By UDP, where packets are lost, then by TCP if the response does not fit. */
+  /** Queries a resolver over UDP, with retries, and then over TCP if the response does not fit. */
   private void forward(HostQuery query, int attempts) {
     recursor.forward(
         message(query),
@@ -153,7 +153,7 @@ public final class HostResolver {
     return message.toWire();
   }
 
-  /** What the hosts file says; null if it does not name that host. */
+  /** Returns the records from the hosts file, or null if the file does not name that host. */
   private static @Nullable HostRecords inHostsFile(HostQuery query, long nowEpochMillis) {
 
     var hostsFile = new HostsFileParser(); // a reused parser reloads only every 5 minutes

@@ -44,7 +44,7 @@ import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
  * the ID (RFC 5452). Owned by one event loop.
  */
 public final class Recursor {
-  /** Each one holds a socket. */
+  /** The limit on queries in progress, each of which holds a socket. */
   private static final int IN_FLIGHT_MAX = 512;
 
   private final RecursorConfig settings;
@@ -78,7 +78,9 @@ public final class Recursor {
     return configured.stream().flatMap(server -> server.get(nowNanos).stream()).toList();
   }
 
-  /** Reads {@code /etc/resolv.conf} now: a change of networks changes it. */
+  /**
+   * Reads {@code /etc/resolv.conf} on each call, because it changes when the host changes networks.
+   */
   private static List<InetSocketAddress> systemServers() {
     var system = new ResolvConfResolverConfigProvider();
     system.initialize();
@@ -262,7 +264,7 @@ public final class Recursor {
       pending.onFailure(ctx.channel());
     }
 
-    /** Usually a closed port. */
+    /** Handles an error, which usually means a closed port. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       pending.onFailure(ctx.channel());

@@ -30,7 +30,7 @@ final class RecursorAddress {
   private volatile InetSocketAddress address;
   private volatile long lookedUpNanos;
 
-  /** Blocks for the first lookup. */
+  /** Creates the address, and blocks for the first lookup. */
   RecursorAddress(
       HostAndPort server,
       Function<HostAndPort, InetSocketAddress> resolver,

@@ -38,8 +38,11 @@ public final class SrvLookup {
   private final Optional<HostAndPort> server;
 
   /**
-   * @param name without a final dot, the search list of {@code /etc/resolv.conf} applies too
-   * @param server the name server to ask; if absent, those of {@code /etc/resolv.conf}
+   * Creates a lookup.
+   *
+   * @param name the name to look up. Without a final dot, the search list of {@code
+   *     /etc/resolv.conf} applies too
+   * @param server the name server to ask, or empty for those in {@code /etc/resolv.conf}
    * @throws IllegalArgumentException if the name is malformed
    */
   public SrvLookup(String name, Optional<HostAndPort> server) {
@@ -52,7 +55,8 @@ public final class SrvLookup {
   }
 
   /**
-   * The targets of all priorities; none if the name has no SRV record. Blocks.
+   * Returns the targets of all priorities, or an empty list if the name has no SRV record. This
+   * method blocks.
    *
    * @return addresses, or names that the system can resolve
    * @throws IOException if no name server has answered

@@ -22,27 +22,25 @@ import org.jspecify.annotations.Nullable;
  * descriptor of the same socket. Owned by the channel's event loop. Needs Netty 4.2.
  */
 final class BatchedUdpHandler extends UdpHandler {
-  /** After so many full batches the other sockets of the event loop have their turn. */
+  /** The number of full batches after which the event loop's other sockets get their turn. */
   private static final int BATCHES_MAX = 8;
 
   private final DatagramBatch batch;
   private @Nullable Reader reader;
 
-  /**
-   * @param batch the event loop's
-   */
+  /** Creates a handler that uses its event loop's batch. */
   BatchedUdpHandler(ServerLoop loop, DatagramBatch batch) {
     super(loop);
     this.batch = batch;
   }
 
-  /** The channel is bound. */
+  /** Starts reading, now that the channel is bound. */
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     LinuxCalls.requestShortTimeSlices();
     int fd = LinuxCalls.dup(((UnixChannel) ctx.channel()).fd().intValue());
     if (fd < 0) {
-      ctx.channel().config().setAutoRead(true); // no descriptor is left: Netty reads
+      ctx.channel().config().setAutoRead(true); // no descriptor is left, so Netty does the reading
       return;
     }
     Reader opened = new Reader(ctx, new FileDescriptor(fd));

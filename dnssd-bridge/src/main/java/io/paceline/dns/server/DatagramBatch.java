@@ -62,7 +62,10 @@ final class DatagramBatch {
   private long senderHigh;
   private long senderLow;
 
-  /** {@link #NO_SCOPE} for an IPv4 address, so that no IPv6 address is taken for it. */
+  /**
+   * The last sender's scope. It is {@link #NO_SCOPE} for IPv4, so that no IPv6 address is mistaken
+   * for an IPv4 one.
+   */
   private int senderScope;
 
   DatagramBatch(int responseBytesMax, Runnable onRejected) {
@@ -87,7 +90,7 @@ final class DatagramBatch {
     memory.putLong(iovec + IOVEC_LENGTH, length);
   }
 
-  /** The bytes that {@link #queryAt} counts from. */
+  /** Returns the buffer that the offsets of {@link #queryAt} refer to. */
   ByteBuffer memory() {
     return memory;
   }
@@ -149,7 +152,7 @@ final class DatagramBatch {
     }
   }
 
-  /** Whether a response fits into the batch. Few are too long. */
+  /** Returns whether a response fits into the batch, as nearly all do. */
   boolean hasRoomFor(WireBuffer response) {
     return response.size() <= responseBytesMax;
   }

@@ -38,7 +38,7 @@ final class LinuxCalls {
 
   private LinuxCalls() {}
 
-  /** Whether the other methods may be called. Ask only on Linux. */
+  /** Returns whether the other methods may be called. Call this only on Linux. */
   static boolean areAvailable() {
     return ARE_AVAILABLE;
   }
@@ -75,7 +75,7 @@ final class LinuxCalls {
     }
   }
 
-  /** A second descriptor of the same file; -1 if the process has too many. */
+  /** Duplicates a file descriptor. Returns -1 if the process has too many. */
   static native int dup(int fd);
 
   private static native int recvmmsg(int fd, long messages, int count, int flags, long timeout);

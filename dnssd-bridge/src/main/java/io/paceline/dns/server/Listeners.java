@@ -25,21 +25,25 @@ import java.util.List;
 
 /**
  * Opens the sockets of a server: one port for TCP and UDP, with a UDP socket for each event loop
- * where the transport can share a port. All or none of them. Thread-safe, but not for the event
- * loops: it waits for them.
+ * where the transport can share a port. It opens either all of them or none. Thread-safe, but it
+ * must not be called on an event loop, because it waits for them.
  */
 public final class Listeners {
-  /** How often another free port is tried where the one that TCP got is taken for UDP. */
+  /** How many free TCP ports are tried, in case the same port is taken for UDP. */
   private static final int FREE_PORT_ATTEMPTS = 32;
 
-  /** Half a second of 20,000 queries a second; the kernel may allow less (net.core.rmem_max). */
+  /**
+   * Enough for half a second at 20,000 queries per second. The kernel may allow less
+   * (net.core.rmem_max).
+   */
   private static final int UDP_RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final int BACKLOG = 512;
 
   /**
-   * Not Netty's own, which small programs set to unpooled: that costs a server of many small
-   * messages a third of its time. Chunks of 128 KiB, no heap buffers.
+   * A pooled allocator with 128 KiB chunks and no heap buffers. Netty's default is not used,
+   * because small programs set it to unpooled, which costs a server with many small messages a
+   * third of its time.
    */
   static final PooledByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 256, 64, false);
@@ -50,7 +54,7 @@ public final class Listeners {
 
   private final Protocol protocol;
 
-  /** TCP first. */
+  /** The bound sockets, starting with the one for TCP. */
   private volatile List<Channel> sockets = List.of();
 
   private Listeners(
@@ -188,7 +192,10 @@ public final class Listeners {
         : bootstrap;
   }
 
-  /** One address can be bound beside the wildcard; a datagram is read by each call. */
+  /**
+   * Returns a bootstrap that reads one datagram per call, and can bind an address next to the
+   * wildcard.
+   */
   @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   private Bootstrap datagrams(ServerLoop loop, InetAddress address, ChannelHandler handler) {
     var one = new FixedRecvByteBufAllocator(UdpHandler.QUERY_BYTES_MAX);

@@ -40,7 +40,10 @@ public record NettyTransport(
     boolean isEpoll,
     boolean isBatched) {
 
-  /** Only {@link TicklessEventLoop} and {@link BatchedUdpHandler} need it (ADR 106). */
+  /**
+   * Whether Netty 4.2 is present. Only {@link TicklessEventLoop} and {@link BatchedUdpHandler} need
+   * it (ADR 106).
+   */
   private static final boolean IS_NETTY_4_2 =
       RequiredLibraries.isPresent(() -> TicklessEventLoop.class);
 
@@ -92,7 +95,10 @@ public record NettyTransport(
         : loopOf(new NioEventLoopGroup(1, threads));
   }
 
-  /** By way of the interface: in the classes, {@code next} returns a type that Netty 4.1 lacks. */
+  /**
+   * Returns the group's loop through the interface, because in the classes {@code next} returns a
+   * type that Netty 4.1 lacks.
+   */
   private static EventLoop loopOf(EventLoopGroup group) {
     return group.next();
   }

@@ -50,8 +50,10 @@ public final class ServerLoop {
   private DnsQuery next = new DnsQuery();
 
   /**
-   * @param updates shared by all loops; null if there are no update keys
-   * @param isBatched whether its UDP sockets bypass Netty
+   * Creates an event loop.
+   *
+   * @param updates the processor that all loops share, or null if there are no update keys
+   * @param isBatched whether the loop's UDP sockets bypass Netty
    */
   public ServerLoop(
       DnsConfig config,
@@ -76,7 +78,10 @@ public final class ServerLoop {
     return executor;
   }
 
-  /** A response could not be sent, or else its handler has a bug. */
+  /**
+   * Handles an error of a UDP socket: either a response could not be sent, or its handler has a
+   * bug.
+   */
   void onUdpError(Throwable cause) {
     if (cause instanceof IOException) {
       processor.onSendFailed();
@@ -85,7 +90,7 @@ public final class ServerLoop {
     }
   }
 
-  /** What its UDP sockets receive into; null where Netty does that. */
+  /** Returns the batch that the UDP sockets receive into, or null if Netty reads them. */
   @Nullable DatagramBatch batch() {
     return batch;
   }
@@ -119,7 +124,7 @@ public final class ServerLoop {
         deferred, HostRecords.ALIASES_MAX, response -> reply.accept(response.toByteBuf(allocator)));
   }
 
-  /** One host name may lead to another: each round finds what the one before has named. */
+  /** Completes an outcome in rounds, because one host name may lead to another. */
   private void complete(QueryOutcome outcome, int rounds, Consumer<WireBuffer> reply) {
     if (outcome instanceof Answered answered) {
       reply.accept(answered.response());
@@ -154,7 +159,10 @@ public final class ServerLoop {
             .thenAcceptAsync(response -> reply.accept(framed(response, query)), executor));
   }
 
-  /** Without upstream lookups; null for a name that only a recursor could answer. */
+  /**
+   * Returns the response to a signed query without upstream lookups, or null if only a recursor
+   * could answer it.
+   */
   private byte @Nullable [] unsignedResponse(Signed signed) {
     if (processor.resume(signed, false, currentTimeMillis()) instanceof Answered answered) {
       WireBuffer response = answered.response();

@@ -177,7 +177,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Charges what is held beyond one batch; false if there is too little memory. */
+  /** Charges the memory that is held beyond one batch. Returns false if the budget is exhausted. */
   private boolean chargeBacklog() {
     if (!received.isReadable()) {
       received.release();
@@ -196,7 +196,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     return fits;
   }
 
-  /** No real query is that long. A client that announces 64 KiB would only tie up memory. */
+  /**
+   * Returns whether the announced length exceeds that of any real query. A client that announces 64
+   * KiB would only tie up memory.
+   */
   private boolean isTooLong() {
     return received.readableBytes() >= TCP_LENGTH_BYTES
         && received.getUnsignedShort(received.readerIndex()) > loop.messageBytesMax();

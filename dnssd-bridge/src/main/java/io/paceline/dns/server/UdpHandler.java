@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 class UdpHandler extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(UdpHandler.class);
 
-  /** What a client may send: no query needs more. */
+  /** The size limit of a datagram from a client. No query needs more. */
   static final int QUERY_BYTES_MAX = 1_500;
 
   /** How many datagrams are read by one system call. */

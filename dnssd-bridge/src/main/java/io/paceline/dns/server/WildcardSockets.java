@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * UDP sockets for each address of this host, where a server is bound to the wildcard address: a
- * response leaves from the address that received the query (RFC 2181 section 4.1), because its
- * socket is bound to that address. From one socket for all of them the kernel would choose the
- * source by the route to the client, and the client would ignore the response.
+ * Opens a UDP socket for each address of this host if the server is bound to the wildcard address.
+ * A response then leaves from the address that received the query (RFC 2181 section 4.1), because
+ * its socket is bound to that address. With a single socket, the kernel would choose the source by
+ * the route to the client, and the client would ignore the response.
  *
  * <p>This is also the handler of the wildcard's own socket. That one receives only what is sent to
  * an address without a socket: a new address, or one that belongs to this host by a route alone,
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class WildcardSockets extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(WildcardSockets.class);
 
-  /** Each costs a file descriptor for each event loop. */
+  /** The limit on addresses. Each costs one file descriptor per event loop. */
   private static final int ADDRESSES_MAX = 1_024;
 
   private static final long LIST_EVERY_SECONDS = 5;
@@ -58,15 +58,19 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   private boolean warned;
 
   /**
-   * @param loop the one that owns this
-   * @param bind begins to bind one address for all event loops, the owner's first
+   * Creates the handler.
+   *
+   * @param loop the event loop that owns it
+   * @param bind starts binding one address on all event loops, beginning with the owner
    */
   WildcardSockets(ServerLoop loop, Function<InetAddress, List<ChannelFuture>> bind) {
     this.loop = loop;
     this.bind = bind;
   }
 
-  /** Binds the addresses that there are, and keeps following them. Called by another thread. */
+  /**
+   * Binds the host's current addresses, and follows their changes. It is called on another thread.
+   */
   void open() {
     List<ChannelFuture> begun =
         loop.executor().submit(this::bindListed).syncUninterruptibly().getNow();
@@ -79,7 +83,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
             TimeUnit.SECONDS);
   }
 
-  /** A query to an address that has no socket of its own. */
+  /** Handles a query to an address that has no socket of its own. */
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     DatagramPacket query = (DatagramPacket) message;
@@ -127,7 +131,10 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     return address instanceof Inet6Address six ? text + " " + six.getScopeId() : text;
   }
 
-  /** Opens them if there are none; empty if there is no room for more. */
+  /**
+   * Returns the sockets of an address, and opens them if necessary. The list is empty if the limit
+   * is reached.
+   */
   private List<ChannelFuture> socketsOf(InetAddress address) {
     String key = key(address);
     List<ChannelFuture> known = open.get(key);

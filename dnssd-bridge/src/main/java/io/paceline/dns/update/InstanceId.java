@@ -17,7 +17,7 @@ import org.xbill.DNS.Record;
  */
 record InstanceId(String label, ServiceType type) {
 
-  /** Null unless the name is a valid instance name in the domain. */
+  /** Parses an instance name in the domain, or returns null if it is not valid. */
   static @Nullable InstanceId parse(Name name, Name domain) {
     ServiceType type = name.labels() == domain.labels() + 3 ? typeOf(name, domain) : null;
     if (type == null) {

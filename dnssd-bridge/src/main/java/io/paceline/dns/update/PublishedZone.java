@@ -98,7 +98,7 @@ record PublishedZone(
   /**
    * The address to register for an SRV target; the inverse of how a zone names its targets.
    *
-   * @return an IP address, a host name, or an empty text for this node; null if the target is in
+   * @return an IP address, a host name, or an empty string for this node; null if the target is in
    *     our zones and has no address
    */
   @Nullable String addressOf(Name target) {

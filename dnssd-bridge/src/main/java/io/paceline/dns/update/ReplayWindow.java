@@ -22,7 +22,10 @@ final class ReplayWindow<T> {
   private long startEpochSeconds;
   private int size;
 
-  /** Earlier updates are too old, because a previous process may have applied them. */
+  /**
+   * Creates a window that rejects updates signed before its start, because a previous process may
+   * have applied them.
+   */
   ReplayWindow(long startEpochSeconds, int resultsMax) {
     this.startEpochSeconds = startEpochSeconds;
     this.resultsMax = resultsMax;

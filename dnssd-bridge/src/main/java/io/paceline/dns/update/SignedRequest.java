@@ -54,7 +54,10 @@ record SignedRequest(MessageOutline message, @Nullable UpdateKey key, int error,
     return new SignedRequest(message, null, Rcode.BADKEY, overTcp);
   }
 
-  /** Not by dnsjava, which verifies only a message that it has parsed completely. */
+  /**
+   * Computes the MAC. dnsjava is not used, because it verifies only messages that it has parsed
+   * completely.
+   */
   private static byte[] mac(UpdateKey key, MessageOutline message) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);

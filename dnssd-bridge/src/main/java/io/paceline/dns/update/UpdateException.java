@@ -5,7 +5,8 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * Rejects an update as a whole; nothing has changed. The client gets the rcode, the log the text.
+ * Rejects an update as a whole; nothing has changed. The client gets the rcode, and the message is
+ * logged.
  */
 final class UpdateException extends RuntimeException {
   private static final long serialVersionUID = 1L;

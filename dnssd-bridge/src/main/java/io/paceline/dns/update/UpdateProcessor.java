@@ -46,10 +46,10 @@ import org.xbill.DNS.TSIGRecord;
 public final class UpdateProcessor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UpdateProcessor.class);
 
-  /** Over TCP. It has room for the largest TXT record. */
+  /** The size limit of an update over TCP. It has room for the largest TXT record. */
   public static final int MESSAGE_BYTES_MAX = 16 << 10;
 
-  /** Further authenticated messages get SERVFAIL. */
+  /** The limit on queued authenticated messages. Further ones get SERVFAIL. */
   static final int PENDING_MAX = 256;
 
   private static final int RESULTS_PER_KEY_MAX = 4_096;

@@ -68,8 +68,9 @@ record UpdateRequest(
   }
 
   /**
-   * A name below a domain is accepted for it. Clients discover the zone by the owner of an SOA
-   * record, and in a NODATA response that is the query name (see {@link DnsResponder}).
+   * Returns the update's domain. A name below a domain stands for that domain. Clients discover the
+   * zone by the owner of an SOA record, and in a NODATA response that is the query name (see {@link
+   * DnsResponder}).
    */
   private static Name domain(List<Record> zones, List<String> domains) {
     if (zones.size() != 1 || zones.get(0).getType() != Type.SOA) {

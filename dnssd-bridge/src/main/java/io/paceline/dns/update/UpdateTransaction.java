@@ -233,7 +233,9 @@ final class UpdateTransaction {
 
   // From records to registrations.
 
-  /** Addresses become a part of the instances at a host. Without any, they stand alone. */
+  /**
+   * Stores the addresses of a host in its instances. If it has none, they are stored on their own.
+   */
   private void storeHost(Name host, Set<Record> addresses, List<String> renewed) {
     registeredAt(host).forEach(own -> instance(own.name()));
     boolean target =

@@ -23,7 +23,7 @@ record UpdatedHosts(UpdateKey key, RegistryDraft draft) {
     return UpdateMeta.hostKey(host) + ":" + key.services().get(0);
   }
 
-  /** None if the key has not registered this name. */
+  /** Returns the addresses of a name, or an empty list if the key has not registered it. */
   List<Record> addresses(Name host) {
     return draft
         .service(id(host))
@@ -33,7 +33,7 @@ record UpdatedHosts(UpdateKey key, RegistryDraft draft) {
         .orElse(List.of());
   }
 
-  /** Replaces the addresses of a name; none deregisters it. */
+  /** Replaces the addresses of a name. An empty collection deregisters it. */
   void store(Name host, Collection<Record> addresses) {
     String id = id(host);
     if (addresses.isEmpty()) {

@@ -30,7 +30,7 @@ import org.xbill.DNS.Type;
  * @param srv as the client sent it
  */
 record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance instance) {
-  /** Null unless an update registered the instance. */
+  /** Returns the mapping for an instance, or null if no update has registered it. */
   static @Nullable UpdatedInstance of(ServiceInstance instance, Name domain) {
 
     String label = instance.meta().get(InstanceName.META);

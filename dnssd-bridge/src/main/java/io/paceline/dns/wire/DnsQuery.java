@@ -126,7 +126,7 @@ public final class DnsQuery {
     return subnetBytes == 0 ? 0 : u8(subnetAt + 2);
   }
 
-  /** The subnet's address with zeros behind it; null if the query has no subnet. */
+  /** Returns the subnet's address, padded with zeros, or null if the query has no subnet. */
   public byte @Nullable [] subnet() {
     if (subnetSource() == 0) {
       return null;
@@ -142,7 +142,7 @@ public final class DnsQuery {
     return hasQuestion() ? nameBytes + 4 : 0;
   }
 
-  /** Where the header of the response begins: over TCP, behind its length. */
+  /** Returns the offset of the response's header, which over TCP follows the length prefix. */
   public int responseStart() {
     return overTcp ? TCP_LENGTH_BYTES : 0;
   }
@@ -152,13 +152,13 @@ public final class DnsQuery {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** Copies a message in here, from its reader index on. */
+  /** Copies a message into this object, starting at the buffer's reader index. */
   public void read(ByteBuf message, InetAddress from, boolean tcp) {
     begin(message.readableBytes(), from, tcp);
     message.getBytes(message.readerIndex(), bytes, 0, size);
   }
 
-  /** Copies a message that came by UDP in here. */
+  /** Copies a UDP message into this object. */
   public void read(ByteBuffer memory, int at, int length, InetAddress from) {
     begin(length, from, false);
     memory.get(at, bytes, 0, size);
@@ -194,7 +194,7 @@ public final class DnsQuery {
     return name;
   }
 
-  /** Whether an array that is long enough begins with the question's name. */
+  /** Returns whether the array begins with the question's name. The array must be long enough. */
   public boolean isNamed(byte[] lowerCaseName) {
     if (lastUpperAt < 0) {
       int end = HEADER_BYTES + nameBytes;

@@ -90,7 +90,7 @@ public final class EdnsWriter {
     }
   }
 
-  /** The OPT record of a query of our own. */
+  /** Writes the OPT record of a query that this server sends. */
   void writeOwn(boolean dnssecOk, WireBuffer out) {
     out.u8(0);
     out.u16(Type.OPT);

@@ -97,7 +97,7 @@ public final class QueryParser {
     };
   }
 
-  /** The offset behind the question, or {@link #BROKEN}; hashes the name on the way. */
+  /** Reads the question and hashes its name. Returns the offset after it, or {@link #BROKEN}. */
   private static int readQuestion(DnsQuery query) {
     int size = query.size;
     int at = DnsQuery.HEADER_BYTES;

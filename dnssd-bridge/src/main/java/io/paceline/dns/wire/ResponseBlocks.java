@@ -10,7 +10,7 @@ import java.util.List;
  * <p>A block is one record of the answer or authority section, or one whole RRset of the additional
  * section. Names are compressed against the question only, whose place is the same in each message,
  * so a block is valid at any offset. There is one exception: the owner of an additional RRset is
- * mostly the target of a record before it, and points there. Such pointers are patched later.
+ * usually the target of a record before it, and points there. Such pointers are patched later.
  *
  * <p>The metadata of all blocks is in one array. An object per block would add a CPU cache miss
  * each, which is the main cost with thousands of cached responses.
@@ -19,26 +19,26 @@ public final class ResponseBlocks {
   /**
    * One block, while the response is encoded.
    *
-   * @param start where among the bytes it begins
-   * @param records how many it has
+   * @param start the block's offset among the bytes
+   * @param records the number of its records
    * @param owner the name that its open pointers lead to
-   * @param open where in the block the open pointers are
+   * @param open the offsets of the open pointers within the block
    */
   record Block(int start, int records, Owner owner, List<Integer> open) {}
 
   /**
-   * A name in a block that the records of another are owned by.
+   * A name in one block that is the owner of another block's records.
    *
    * @param block the block that contains the name
-   * @param offset where in that block
-   * @param length how long it is there
+   * @param offset the name's offset within that block
+   * @param length the name's length in that block
    */
   record Owner(int block, int offset, int length) {
     /** The owner's name is uncompressed in each record. */
     static final Owner SPELLED = new Owner(0, 0, 0);
   }
 
-  // What the index has for each block.
+  // The fields that the index has for each block.
   private static final int START = 0;
   private static final int RECORDS = 1;
   private static final int OWNER_BLOCK = 2;
@@ -47,7 +47,9 @@ public final class ResponseBlocks {
   private static final int FIRST_OPEN = 5;
   private static final int FIELDS = 6;
 
-  /** Length of the question that they are compressed against, with type and class. */
+  /**
+   * The length of the question that the blocks are compressed against, including type and class.
+   */
   final int questionBytes;
 
   /** All blocks. */
@@ -74,7 +76,10 @@ public final class ResponseBlocks {
   /** The offset of the SOA serial (the catalog's version); -1 without a SOA. */
   final int serialAt;
 
-  /** The fields of each block, and of one behind the last; then the open pointers of all. */
+  /**
+   * The fields of each block and of a sentinel after the last, followed by the open pointers of all
+   * blocks.
+   */
   private final int[] index;
 
   ResponseBlocks(
@@ -138,27 +143,30 @@ public final class ResponseBlocks {
     return index[block * FIELDS + OWNER_BLOCK];
   }
 
-  /** Where in that block the name begins. */
+  /** Returns the offset of the owner's name within the {@link #ownerBlock}. */
   int ownerOffset(int block) {
     return index[block * FIELDS + OWNER_OFFSET];
   }
 
-  /** How long it is there. */
+  /** Returns the length of the owner's name within the {@link #ownerBlock}. */
   int ownerLength(int block) {
     return index[block * FIELDS + OWNER_LENGTH];
   }
 
-  /** The first open pointer of a block; those of the one before it end there. */
+  /**
+   * Returns the index of a block's first open pointer, which is also the end of the previous
+   * block's.
+   */
   int firstOpen(int block) {
     return index[block * FIELDS + FIRST_OPEN];
   }
 
-  /** Where in its block an open pointer is. */
+  /** Returns the offset of an open pointer within its block. */
   int openAt(int open) {
     return index[open];
   }
 
-  /** How many records the additional section has where there is room for all. */
+  /** Returns the number of additional records in an untruncated response. */
   int additionalRecords() {
     int sum = 0;
     for (int[] phase : phases) {

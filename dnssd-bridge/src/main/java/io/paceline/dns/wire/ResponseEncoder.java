@@ -45,7 +45,7 @@ public final class ResponseEncoder {
   private final List<Integer> loose = new ArrayList<>();
   private int serialAt = -1;
 
-  /** Where the block begins that is being written. */
+  /** The offset of the block that is being written. */
   private int start;
 
   private ResponseEncoder(Name question) {
@@ -192,7 +192,7 @@ public final class ResponseEncoder {
    *
    * <p>As Consul does, the addresses of a host are repeated for each SRV answer that names it. RFC
    * 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one server,
-   * and leaves a third instance at the same host without.
+   * and leaves a third instance at the same host without an address.
    */
   private void target(Name name, int at, int root) {
     List<Target> known = targets.computeIfAbsent(name, n -> new ArrayList<>());

@@ -28,10 +28,10 @@ public class ResponseTemplate {
   /** The extended error for EDNS clients (RFC 8914); null for none. */
   public final @Nullable ExtendedError extendedError;
 
-  /** Of the catalog data that the response was made from. */
+  /** The freshness of the catalog data that the response was made from. */
   public final Freshness freshness;
 
-  /** How many records each section has where there is room for all; aliases are not counted. */
+  /** The number of records in each section of an untruncated response. Aliases are not counted. */
   final int answers;
 
   /** The aliases before the answers. */
@@ -43,7 +43,7 @@ public class ResponseTemplate {
   /** The total length of the answer and authority sections. */
   final int answerBytes;
 
-  /** How long all sections are together, at most. */
+  /** An upper bound for the total length of all sections. */
   public final int sectionBytes;
 
   final int authorities;
@@ -60,7 +60,7 @@ public class ResponseTemplate {
 
   final int arrangementsAt;
 
-  /** How long each of them is; 0 if there are none. */
+  /** The length of each arrangement, or 0 if there are none. */
   final int arrangementBytes;
 
   /** The records, for any other order or size. */
@@ -110,7 +110,10 @@ public class ResponseTemplate {
     return at(random.nextLong(cumulativeWeights[answers - 1]));
   }
 
-  /** The answer at a point between 0 (inclusive) and 1, where all lie in a row by their weights. */
+  /**
+   * Returns the answer at a point from 0 (inclusive) to 1, on a line that the answers divide by
+   * weight.
+   */
   int at(double point) {
     return cumulativeWeights.length == 0
         ? (int) (point * answers)
@@ -122,7 +125,10 @@ public class ResponseTemplate {
     return found < 0 ? -found - 1 : firstOf(found);
   }
 
-  /** Those of weight 0 have the same sum as the one before them, and are never drawn. */
+  /**
+   * Returns the first answer with the same cumulative weight. The later ones have weight 0, and are
+   * never drawn.
+   */
   private int firstOf(int found) {
     int at = found;
     while (at > 0 && cumulativeWeights[at - 1] == cumulativeWeights[found]) {
@@ -131,7 +137,10 @@ public class ResponseTemplate {
     return at;
   }
 
-  /** How many answers have a weight above 0: these come before the others. All, if none has. */
+  /**
+   * Returns how many answers have a weight above 0; they come before the others. If none has, it
+   * returns the number of all answers.
+   */
   int weighted() {
     return cumulativeWeights.length == 0 ? answers : firstOf(answers - 1) + 1;
   }

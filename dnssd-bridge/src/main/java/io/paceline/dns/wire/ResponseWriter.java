@@ -4,9 +4,9 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Appends the sections of an {@link ResponseTemplate} to a question, within a size limit.
- * Additional records are omitted first, without TC; then the answer section is truncated (RFC 2181
- * section 9). Owned by one event loop, and allocates nothing once it has seen the largest response.
+ * Appends the sections of a {@link ResponseTemplate} to a question, within a size limit. Additional
+ * records are omitted first, without TC; then the answer section is truncated (RFC 2181 section 9).
+ * Owned by one event loop, and allocates nothing once it has seen the largest response.
  *
  * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
  * stride coprime to their count. This visits each once and needs only two random numbers.
@@ -124,7 +124,7 @@ public final class ResponseWriter {
     writeSerial(blocks, out, start, serial);
   }
 
-  /** How many answers there is room for, beside the aliases and the authority section. */
+  /** Returns how many answers fit, in addition to the aliases and the authority section. */
   private int fitting(ResponseBlocks blocks, int room, int wanted) {
     int answersEnd = blocks.aliases + blocks.answers;
     int left = room - blocks.start(blocks.aliases);

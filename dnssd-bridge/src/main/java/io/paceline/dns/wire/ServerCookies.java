@@ -18,7 +18,9 @@ public final class ServerCookies {
   private static final int HEAD_BYTES = CLIENT_BYTES + 8;
   private static final int VERSION = 1;
 
-  /** RFC 9018 section 4.3: an hour back, five minutes ahead. */
+  /**
+   * A cookie's timestamp may be up to an hour old, or five minutes ahead (RFC 9018 section 4.3).
+   */
   private static final int AGE_SECONDS_MAX = 3_600;
 
   private static final int AHEAD_SECONDS_MAX = 300;
@@ -88,7 +90,9 @@ public final class ServerCookies {
     return Arrays.equals(expected, 0, 8, cookie, HEAD_BYTES, FULL_BYTES);
   }
 
-  /** Over client cookie, version, reserved bytes, timestamp and client address (RFC 9018 4.4). */
+  /**
+   * Hashes the client cookie, version, reserved bytes, timestamp and client address (RFC 9018 4.4).
+   */
   private static long hash(Secret secret, byte[] cookie, byte[] clientAddress) {
     byte[] input = Arrays.copyOf(cookie, HEAD_BYTES + clientAddress.length);
     System.arraycopy(clientAddress, 0, input, HEAD_BYTES, clientAddress.length);

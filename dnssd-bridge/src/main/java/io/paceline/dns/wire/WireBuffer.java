@@ -13,7 +13,7 @@ public final class WireBuffer {
     bytes = new byte[bytesInitial];
   }
 
-  /** The bytes themselves, not a copy; another array once the buffer has grown. */
+  /** Returns the backing array, not a copy. It is replaced when the buffer grows. */
   public byte[] array() {
     return bytes;
   }

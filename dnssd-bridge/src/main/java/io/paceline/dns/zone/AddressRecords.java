@@ -34,7 +34,10 @@ public record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOth
     return List.of(ip.type());
   }
 
-  /** The address, or the alias if the address is a host name; none for neither. */
+  /**
+   * Returns an address record, or an alias if the address is a host name. The list is empty if it
+   * is neither.
+   */
   public static List<Record> of(Name owner, String address, long ttl) {
     IpAddress ip = IpAddress.parse(address);
     if (ip != null) {

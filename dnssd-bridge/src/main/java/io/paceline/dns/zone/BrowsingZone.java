@@ -93,7 +93,7 @@ final class BrowsingZone implements Zone {
     };
   }
 
-  /** An update at any member may have used the name. */
+  /** Handles a host name that is not found. An update at any member may have used it. */
   private static @Nullable NameRecords missingHost(Lookup lookup) {
     lookup.dependOnSources();
     return null;
@@ -183,7 +183,9 @@ final class BrowsingZone implements Zone {
     Name domain = type.in(lookup.origin());
     ServiceView view = lookup.service(type.service());
     List<ServiceEntry> all = view.entries();
-    List<String> names = InstanceName.of(all); // of all: a name must not depend on health
+    List<String> names =
+        InstanceName.of(
+            all); // derived from all instances, because a name must not depend on health
     long ttl = ttls.service(type.service()).toSeconds();
     Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {
@@ -274,12 +276,12 @@ final class BrowsingZone implements Zone {
       return List.of(Type.SRV, Type.TXT);
     }
 
-    /** The same in the letter case of a question. */
+    /** Returns a copy whose owner has the letter case of the question. */
     InstanceRecords ownedBy(Name queryName) {
       return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
     }
 
-    /** None where no legal name leads to it. */
+    /** Returns the SRV record, or an empty list if no legal name leads to the instance. */
     List<Record> srv() {
       Name target = target();
       if (target == null) {

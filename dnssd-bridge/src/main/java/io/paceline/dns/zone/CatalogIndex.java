@@ -76,7 +76,7 @@ final class CatalogIndex {
         catalog.services(), reverse(UpdateMeta.hostKey(host)) + END);
   }
 
-  /** Whether there is such a name below this one. */
+  /** Returns whether a DNS update has sent addresses for a name below this one. */
   boolean hasHostBelow(Name name) {
     return !indexes.instancesByHost.find(catalog.services(), reverse("." + name)).isEmpty();
   }
@@ -171,7 +171,8 @@ final class CatalogIndex {
     private volatile Version<S, T> last = new Version<>(List.of(), SortedTree.empty());
 
     /**
-     * @param key distinct for each element; empty for one that is not indexed
+     * Creates an index. {@code key} must be distinct for each element, or empty for an element that
+     * is not indexed.
      */
     PrefixIndex(
         BiFunction<Collection<S>, Collection<S>, List<Difference<T>>> differences,

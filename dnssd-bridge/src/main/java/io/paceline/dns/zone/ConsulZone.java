@@ -124,7 +124,10 @@ final class ConsulZone implements Zone {
         .orElse(null);
   }
 
-  /** Not cached, because no snapshot shows when they change. */
+  /**
+   * Returns the records of a forwarded lookup. They are not cached, because no snapshot shows when
+   * they change.
+   */
   private @Nullable ServiceRecords forwardedRecords(
       Lookup lookup, List<ServiceEntry> entries, Optional<Duration> ownTtl) {
     SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();

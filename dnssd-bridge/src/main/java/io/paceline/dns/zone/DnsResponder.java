@@ -103,7 +103,9 @@ public final class DnsResponder {
         : positive(question, found, located.freshness(), origin, catalog);
   }
 
-  /** A name that a question is about or leads to; null if it lies outside our zones. */
+  /**
+   * Locates a name that a question asks for or leads to. Returns null if it is outside our zones.
+   */
   public @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
     Zone zone = zoneOf(name);
     if (zone == null) {
@@ -148,7 +150,10 @@ public final class DnsResponder {
     return ownServer ? authority.server(lookup) : zone.find(lookup);
   }
 
-  /** An address that the catalog knows has a PTR in any case: a zone of that one name. */
+  /**
+   * Responds for a name outside our zones. An address in the catalog still gets its PTR record, as
+   * if that name were a zone of its own.
+   */
   private DnsResponse unzoned(DnsQuestion question, CatalogSnapshot catalog) {
     ReverseName reverse = ReverseName.parse(question.name());
     if (reverse == null || !reverse.isWhole()) {
@@ -228,9 +233,9 @@ public final class DnsResponder {
   /**
    * The SOA of a zone for a negative response.
    *
-   * @param owner the name that it is given at. Where the name exists, that is the name itself: a
-   *     forwarder for a part of the zone accepts no SOA from above that part, and BIND no response
-   *     without one
+   * @param owner the owner name of the record. If the queried name exists, it is the owner, because
+   *     a forwarder for a part of the zone rejects an SOA from above that part, and BIND rejects a
+   *     response without an SOA
    */
   private Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
     return authority.soa(owner, origin, catalog);
@@ -315,8 +320,10 @@ public final class DnsResponder {
     private List<Record> authority = List.of();
 
     /**
-     * @param dependency of the incomplete response
-     * @param freshness of its records
+     * Starts a completion.
+     *
+     * @param dependency the dependency of the incomplete response
+     * @param freshness the freshness of its records
      */
     Targets(
         DnsQuestion question,
@@ -401,7 +408,7 @@ public final class DnsResponder {
       }
     }
 
-    /** Takes over the records of a name in our zones; the next name if it is an alias. */
+    /** Adds the records of a name in our zones. Returns the next name if this one is an alias. */
     private @Nullable Name own(Name name, Located own, int type) {
       NameRecords found = own.records();
       dependOn(found == null ? null : found.dependency());
@@ -426,7 +433,10 @@ public final class DnsResponder {
       return null;
     }
 
-    /** The same for the response of a resolver, which may not know our zones. */
+    /**
+     * Adds the records from a resolver, which may not know our zones. Returns the next name if this
+     * one is an alias.
+     */
     private @Nullable Name resolved(Name name, int type) {
       HostRecords found = question.hosts().find(name, type);
       if (found == null || found.isFailure()) {

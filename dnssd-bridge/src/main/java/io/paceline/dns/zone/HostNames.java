@@ -16,9 +16,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
 /**
- * The names of hosts in a zone, {@code NODE.node.DC} and {@code HEX.addr.DC}: makes them as targets
- * of SRV records and answers for them, so that every target resolves in the zone that it was given
- * out in. Immutable.
+ * The names of hosts in a zone, {@code NODE.node.DC} and {@code HEX.addr.DC}. This class creates
+ * them as targets of SRV records and also resolves them, so every target resolves in the zone that
+ * returned it. Immutable.
  */
 final class HostNames {
   /** Letters, digits and hyphens in each label (RFC 1123 section 2.1). */
@@ -158,7 +158,7 @@ final class HostNames {
   }
 
   /**
-   * One request costs Consul far less than its list of nodes.
+   * Looks a single node up in Consul, which costs far less than fetching the list of nodes.
    *
    * @param member the member of this name, which counts only if Consul has no such node
    */
@@ -177,7 +177,8 @@ final class HostNames {
   }
 
   /**
-   * A node comes with its services. Another agent may have named it, so all are imported for it.
+   * Looks up a node of a linked datacenter. Nodes arrive with their services, and another agent may
+   * have returned this name, so all services are imported.
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {

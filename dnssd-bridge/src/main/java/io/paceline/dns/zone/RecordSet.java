@@ -28,7 +28,7 @@ public record RecordSet(List<Record> records, List<Integer> weights, List<Record
     return new RecordSet(records, List.of(), additional);
   }
 
-  /** The CNAME record; null if the name is no alias. */
+  /** Returns the CNAME record, or null if the name is not an alias. */
   @Nullable CNAMERecord alias() {
     return !records.isEmpty() && records.get(0) instanceof CNAMERecord alias ? alias : null;
   }

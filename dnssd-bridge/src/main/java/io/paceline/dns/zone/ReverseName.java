@@ -19,7 +19,7 @@ record ReverseName(String hex, int digits) {
   private static final int IPV4_DIGITS = 8;
   private static final int IPV6_DIGITS = 32;
 
-  /** Null for a name that is not of that form. */
+  /** Parses a reverse name, or returns null if the name does not have that form. */
   static @Nullable ReverseName parse(Name name) {
     if (name.subdomain(IPV4)) {
       return parse(Labels.before(name, IPV4), IPV4_DIGITS, 2);

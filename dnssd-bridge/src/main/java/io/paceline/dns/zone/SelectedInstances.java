@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
  * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
  * weight, so that clients decide; they are never the first. Immutable.
  *
- * <p>The order is by a hash of the instance: a client that gets a part of a large service gets
- * neighbours in this order, which should not be neighbours in one rack. An instance that is added
- * or removed moves the others by one place at most.
+ * <p>The order is by a hash of the instance: a client that gets only a subset of a large service
+ * gets adjacent entries, and those should not all be in one rack. An instance that is added or
+ * removed moves the others by one place at most.
  *
  * @param entries those of weight 0 come last
  * @param weights one for each, 0 to 65,535

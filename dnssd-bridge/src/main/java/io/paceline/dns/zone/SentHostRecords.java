@@ -16,7 +16,9 @@ import org.xbill.DNS.Record;
  * of another service (ADR 47).
  */
 public record SentHostRecords(List<Record> addresses) implements NameRecords {
-  /** Whether a name cannot be one of the zone's own. */
+  /**
+   * Returns whether a name is free for updates, because it cannot be one of the zone's own names.
+   */
   public static boolean isFree(List<String> labels) {
     ConsulName name = ConsulName.parse(labels);
     return !labels.isEmpty()
@@ -24,7 +26,7 @@ public record SentHostRecords(List<Record> addresses) implements NameRecords {
         && (name == null || (name.kind() != Kind.NODE && name.kind() != Kind.ADDRESS));
   }
 
-  /** Null if no update has used the name. */
+  /** Returns the records of a name, or null if no update has used it. */
   static @Nullable SentHostRecords find(Name host, CatalogIndex index) {
     List<Record> agreed = null;
     for (ServiceEntry entry : index.instancesAtHost(host)) {

@@ -37,12 +37,12 @@ public final class ServiceLoads {
     await(service, catalog.load(service), needed);
   }
 
-  /** As {@link #start}, in the local datacenter only. */
+  /** Loads a service like {@link #start}, but only in the local datacenter. */
   void startLocal(String service, boolean needed) {
     await("local " + service, catalog.load(service, Scope.LOCAL), needed);
   }
 
-  /** As {@link #start}, for all services and nodes of the local datacenter. */
+  /** Loads all services and nodes of the local datacenter; see {@link #start}. */
   void startAllLocal(boolean needed) {
     await("all local", catalog.loadAll(Scope.LOCAL), needed);
   }
@@ -56,7 +56,10 @@ public final class ServiceLoads {
     return catalog.source().forwardedLookups().isPresent();
   }
 
-  /** Starts a lookup unless this query has. Equal keys must stand for equal lookups. */
+  /**
+   * Starts a forwarded lookup, unless this query has already started it. Equal keys must stand for
+   * equal lookups.
+   */
   <T> CompletableFuture<T> forward(
       List<String> key, Function<ForwardedLookups, CompletableFuture<T>> ask) {
     @SuppressWarnings("unchecked") // as the caller promises

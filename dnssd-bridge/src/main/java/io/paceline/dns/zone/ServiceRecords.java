@@ -71,7 +71,10 @@ public final class ServiceRecords implements NameRecords {
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
   }
 
-  /** Instances that share an address share a record, which comes first as often as they all. */
+  /**
+   * Returns the address records, or the alias. Instances that share an address share one record,
+   * with the sum of their weights.
+   */
   private RecordSet addressesOrAlias(int type) {
     Map<Record, Integer> sums = new LinkedHashMap<>();
     for (int i = 0; i < entries.size(); i++) {
@@ -106,8 +109,9 @@ public final class ServiceRecords implements NameRecords {
   }
 
   /**
-   * A host name in the place of an address. An alias must be alone at its name (RFC 1034 section
-   * 3.6.2), so one instance with an address suppresses it, and there is one at most.
+   * Returns the alias for a host name that is registered in place of an address. An alias must be
+   * alone at its name (RFC 1034 section 3.6.2), so one instance with an address suppresses it, and
+   * there is one at most.
    */
   private List<Record> alias() {
     Name target = null;

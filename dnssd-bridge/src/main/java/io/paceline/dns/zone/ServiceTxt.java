@@ -78,7 +78,10 @@ final class ServiceTxt {
     new TreeMap<>(instance.meta()).forEach((key, value) -> addIfItFits(META_PREFIX + key, value));
   }
 
-  /** Omits a pair instead of cutting it: a client would take a part of a value for all of it. */
+  /**
+   * Adds a pair if it fits. It is omitted and not cut, because a client would mistake a part of the
+   * value for all of it.
+   */
   private void addIfItFits(String key, String value) {
     Bytes string = string(key, value);
     if (isKey(key)

@@ -48,7 +48,7 @@ final class ZoneAuthority {
    * The SOA of a zone. Its TTL is its minimum field: that of negative responses (RFC 2308 section
    * 5).
    *
-   * @param owner the name that it is given at
+   * @param owner the owner name of the record
    */
   Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
     Name below = serverDomain(origin);
@@ -97,7 +97,7 @@ final class ZoneAuthority {
     return announced == null ? bound : announced;
   }
 
-  /** Reverse zones have no hosts of their own. */
+  /** Returns the domain of the name server's name. Reverse zones have no hosts of their own. */
   private Name serverDomain(Name origin) {
     return ReverseName.isBelowArpa(origin) ? domain : origin;
   }

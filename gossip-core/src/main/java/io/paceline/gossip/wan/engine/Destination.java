@@ -11,11 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A remote datacenter, reachable or not, and the pool that has its name (rule X7). */
+/** A remote datacenter, reachable or not, and the gossip pool that owns its name (rule X7). */
 final class Destination {
   private static final int RIVALS_MAX = 8;
 
-  /** Longer than it takes to withdraw a route, so two pools that overlap by it are not one. */
+  /**
+   * How long two pools must coexist to count as different. It exceeds the time to withdraw a route.
+   */
   private static final long OVERLAP_NANOS = WanLimits.HOPS * WanLimits.TIMEOUT_NANOS;
 
   /** The remaining routes to a datacenter that has left are tried within this time. */
@@ -24,22 +26,24 @@ final class Destination {
   /** The last chosen route, with the local member as its first hop. */
   Route route;
 
-  /** Null while it is unreachable. */
+  /** The link of the chosen route, or null while the datacenter is unreachable. */
   @Nullable Link link;
 
-  /** The last contact, while it is unreachable. */
+  /** The time of the last contact. It is valid while the datacenter is unreachable. */
   long lostNanos;
 
   private final WanState state;
   private final long addedNanos;
 
-  /** Whether it was reachable when it was added, and so has only then appeared. */
+  /**
+   * Whether the datacenter was reachable when it was added, which means that it appeared only then.
+   */
   private final boolean wasNew;
 
-  /** When it was last said to have left or to be unlinked. */
+  /** When the datacenter was last reported to have left or to be unlinked. */
   private @Nullable Long endedNanos;
 
-  /** Since when one side refuses the other. */
+  /** The time since which one side has refused the other. */
   private @Nullable Long unlinkedNanos;
 
   /** When other pools first claimed the name, by their ids. */
@@ -63,14 +67,18 @@ final class Destination {
   }
 
   /**
-   * Whether it has left or was unlinked (rule X8). It stays in the table, so that a peer that has
-   * missed this learns it, and cannot bring the datacenter back. Any later contact outweighs it.
+   * Returns whether the datacenter has left or was unlinked (rule X8). It stays in the table, so
+   * that a peer that has missed this still learns of it, and cannot bring the datacenter back. Any
+   * later contact overrides this state.
    */
   boolean hasEnded() {
     return !isReachable() && endedNanos != null && lostNanos - endedNanos < WanLimits.TIMEOUT_NANOS;
   }
 
-  /** Where its join addresses lead. Those of an ended one that never responded lead nowhere. */
+  /**
+   * Returns the datacenters that its join addresses lead to. If it has ended, addresses that never
+   * responded lead nowhere.
+   */
   List<String> joined() {
     return route.pool().joined().stream()
         .filter(name -> !hasEnded() || !name.equals(JoinGraph.UNRESOLVED))
@@ -83,7 +91,10 @@ final class Destination {
     }
   }
 
-  /** Only then does an unlink end it. A later cut is a fault, for those that are still linked. */
+  /**
+   * Returns whether the unlink is recent. Only then does a lost route end the datacenter. A later
+   * loss is a fault, for the datacenters that are still linked to it.
+   */
   boolean isJustUnlinked() {
     return unlinkedNanos != null && state.since(unlinkedNanos) < 2 * WanLimits.TIMEOUT_NANOS;
   }
@@ -92,7 +103,9 @@ final class Destination {
     endedNanos = state.nowNanos;
   }
 
-  /** Whether it is gone, and its pool has appeared under another name since then. */
+  /**
+   * Returns whether the datacenter is gone, and its pool has since appeared under the other's name.
+   */
   boolean isRenamedTo(Destination other) {
     return !isReachable()
         && other.isReachable()
@@ -101,7 +114,7 @@ final class Destination {
         && route.pool().isSamePool(other.route.pool());
   }
 
-  /** Takes the best route; {@code best} is null if there is none. */
+  /** Switches to the best route. {@code best} is null if there is none. */
   void follow(@Nullable Link best, Route chosen, long contactNanos) {
     if (best != null
         && endedNanos != null
@@ -114,7 +127,7 @@ final class Destination {
     lostNanos = contactNanos;
   }
 
-  /** The route as peers get it. */
+  /** Returns the route as it is announced to peers. */
   Route announced() {
     return isReachable() ? route : withdrawn();
   }
@@ -127,8 +140,9 @@ final class Destination {
   }
 
   /**
-   * Whether another pool claims the name, and cannot have it. A pool that was rebuilt from nothing
-   * gets it after the stale time. One that has run beside the owner never does.
+   * Returns whether another pool claims this datacenter's name and must be rejected. A pool that
+   * was rebuilt from scratch gets the name after the stale time. A pool that has run at the same
+   * time as the owner never does.
    */
   boolean rejects(PoolInfo claimant) {
     if (hasEnded() || claimant.isSamePool(route.pool())) {
@@ -143,14 +157,18 @@ final class Destination {
         || !state.policy.expires(Math.min(state.since(lostNanos), state.since(addedNanos)));
   }
 
-  /** A gateway that was restarted without seeds would remove the services of all its peers. */
+  /**
+   * Returns whether the claimant seems to be only a part of the known pool. A gateway that was
+   * restarted without seeds would otherwise remove the services of all its peers.
+   */
   boolean isOnlyPart(PoolInfo claimant) {
     return claimant.alone() && !hasEnded() && !route.pool().alone() && route.pool().members() > 1;
   }
 
   /**
-   * Takes what a peer remembers, if that is clearly later; returns whether peers must be told. The
-   * data directory has no times, so what was restored from it has the greatest age.
+   * Adopts the withdrawal that a peer remembers, if it is clearly more recent, and returns whether
+   * peers must be told. The data directory stores no times, so a restored route has the greatest
+   * age.
    */
   boolean onWithdrawn(Route remembered) {
     long atNanos = state.nowNanos - remembered.ageNanos();
@@ -173,7 +191,8 @@ final class Destination {
   }
 
   /**
-   * A gateway that is cut off from its pool, or leaves it, must not erase the others' addresses.
+   * Returns the gateways to remember after a new route. A gateway that is cut off from its pool, or
+   * is leaving it, must not erase the addresses of the others.
    */
   List<Gateway> gatewaysAfter(Route next) {
     List<Gateway> gateways = next.pool().gateways();

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An instance with its node as the key and value of a topic. Only importers decode it. */
+/**
+ * Encodes an instance with its node as a key and a value of a topic. Only importers decode them.
+ */
 final class EntryCodec {
-  /** Names have no control characters. */
+  /** Separates the parts of a key. Names cannot contain control characters. */
   private static final char SEPARATOR = '\n';
 
   private static final List<Suspicion> SUSPICION_CODES =
@@ -48,7 +50,10 @@ final class EntryCodec {
     return out.bytes(RecordCodec.encode(entry.instance())).toBytes();
   }
 
-  /** The entry is in the topic's datacenter and service, whatever the sender claims. */
+  /**
+   * Decodes an entry. It is placed in the topic's datacenter and service, whatever the sender
+   * claims.
+   */
   static ServiceEntry decode(TopicName topic, String key, Bytes value) throws WireFormatException {
     MsgpackReader in = new MsgpackReader(value.toByteArray());
     try {

@@ -24,7 +24,7 @@ record ExportRule(String pattern, String reader) {
     return isFor(datacenter) && matches(entry);
   }
 
-  /** Whether it exports every instance of a service, whatever its tags. */
+  /** Returns whether this rule exports every instance of a service, whatever its tags. */
   boolean exportsAll(String service, String datacenter) {
     return isFor(datacenter) && !pattern.startsWith(BY_TAG) && Names.matches(pattern, service);
   }

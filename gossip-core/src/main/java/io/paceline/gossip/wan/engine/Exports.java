@@ -24,17 +24,21 @@ import java.util.stream.Stream;
 
 /**
  * Fills the subscribed topics of the local datacenter with the exported part of its catalog. A
- * topic shows what local readers see, and says if that is not current (rule X6).
+ * topic shows what local readers see, and is marked if that view is not current (rule X6).
  */
 final class Exports {
   /*
    * A gateway that is cut off from its pool sees all peers fail. So while its catalog is not
-   * current, it may "hold" a topic: it removes nothing, and leaves subscribers their copies. What
-   * it no longer sees has an age, and expires. A partial catalog can last indefinitely, so it stops
-   * holding a service of which it sees instances: those must not expire with the others.
+   * current, it may "hold" a topic: it removes nothing, and leaves subscribers their copies. The
+   * instances that it no longer sees grow older, and eventually expire. A partial catalog can last
+   * indefinitely, so the gateway stops holding a service of which it still sees some instances,
+   * because those must not expire with the others.
    */
 
-  /** By then, subscribers have moved to a gateway with a current catalog, if there is one. */
+  /**
+   * How long a topic is held. By then, subscribers have moved to a gateway with a current catalog,
+   * if there is one.
+   */
   private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Freshness AT_LIMIT = Cause.LIMIT.unknown("too little memory");
@@ -67,7 +71,8 @@ final class Exports {
   private final Set<Topic> directories = new LinkedHashSet<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
-  // While the catalog is not current: when it last was, and when that was noticed.
+  // While the catalog is not current: the last time it was current, and when that was noticed to
+  // end.
   private long currentUntilNanos;
   private long noticedNanos;
 
@@ -118,7 +123,10 @@ final class Exports {
     directories.forEach(this::listAll);
   }
 
-  /** Holds end, instances expire and memory becomes free without a change of the catalog. */
+  /**
+   * Updates the topics, because holds end, instances expire and memory is freed even while the
+   * catalog stays the same.
+   */
   void onTick() {
     services.replaceAll(
         (topic, last) ->
@@ -133,7 +141,7 @@ final class Exports {
         });
   }
 
-  /** Responds to the subscribers that wait, unless their copies may be better. */
+  /** Responds to the waiting subscribers, unless their own copies may be more recent. */
   void respond(Topic topic) {
     Source source = services.get(topic);
     if (source != null) {
@@ -144,17 +152,20 @@ final class Exports {
     if (catalog.freshness().isCurrent()) {
       topic.subscribers.replaceMergedCopies();
     } else {
-      topic.subscribers.mergeIntoCopies(); // a name too many is harmless, unlike an instance
+      topic.subscribers.mergeIntoCopies(); // an extra name is harmless, unlike an extra instance
     }
   }
 
-  /** Old content replaces no copy: a subscriber that has expired it would ask again at once. */
+  /**
+   * Responds to the waiting subscribers. Old content must not replace a copy, because a subscriber
+   * that has expired that content would immediately ask again.
+   */
   private static void respond(Topic topic, boolean replacesCopies) {
     topic.subscribers.onRequest();
     topic.subscribers.respondToAll(replacesCopies && topic.ageNanos() == 0, topic.ageNanos());
   }
 
-  /** The {@link Route#ageNanos} of the local datacenter; usually 0. */
+  /** Returns the {@link Route#ageNanos} of the local datacenter, which is usually 0. */
   long ageNanos() {
     if (catalog.freshness().isCurrent()) {
       return 0;
@@ -265,7 +276,10 @@ final class Exports {
     respond(directory);
   }
 
-  /** The tags of missing instances are not known, and an unexported name must stay private. */
+  /**
+   * Returns whether the directory lists a service. The tags of missing instances are unknown, and a
+   * name that is not exported must stay private.
+   */
   private boolean isListed(ServiceView view, String reader, boolean wasListed) {
     if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
       return true;

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportedCatalog {
   /**
-   * Services that stay subscribed after the directory has dropped them. A new subscription could
-   * get an older copy than the last one has seen.
+   * The limit on services that stay subscribed after the directory has dropped them. They stay
+   * because a new subscription could get an older copy than the last one saw.
    */
   private static final int UNLISTED_MAX = 1_024;
 
@@ -46,10 +46,13 @@ final class ImportedCatalog {
     /** Whether the service has just been listed. Its first copy is then a change in transit. */
     final boolean isNew;
 
-    /** Of the copy. */
+    /** The freshness of the local copy. */
     Freshness freshness = WanEngine.PENDING;
 
-    /** Not current while the origin says that it may lack entries. */
+    /**
+     * The freshness at the origin. It is not current while the origin reports that it may lack
+     * entries.
+     */
     Freshness atOrigin = Freshness.CURRENT;
 
     Import(Topic topic, long openedNanos, boolean isNew) {
@@ -70,7 +73,7 @@ final class ImportedCatalog {
   private final Set<String> overLimit = new LinkedHashSet<>();
   private @Nullable Import directory;
 
-  /** The result of {@link #exportedNames}; null after a change of the directory. */
+  /** The cached result of {@link #exportedNames}, or null after a change of the directory. */
   private @Nullable Set<String> exportedNames;
 
   /** The services whose subscription or freshness may have to change. */
@@ -88,7 +91,9 @@ final class ImportedCatalog {
   private Freshness contact = Freshness.CURRENT;
   private Snapshot shown;
 
-  /** {@code wanted} is a live view; call {@link #onWanted} after a change. */
+  /**
+   * Creates the catalog. {@code wanted} is a live view; call {@link #onWanted} after it changes.
+   */
   ImportedCatalog(
       WanState state, Topics topics, String datacenter, Set<String> wanted, Runnable onChanged) {
     this.state = state;
@@ -100,7 +105,7 @@ final class ImportedCatalog {
     this.shown = new Snapshot(0, builder.snapshot(), null, contact, contact, WanEngine.PENDING);
   }
 
-  /** A service has been added to the wanted ones, or removed. */
+  /** Records that a service has been added to the wanted ones, or removed from them. */
   void onWanted(String service) {
     if (service.equals(TopicName.DIRECTORY)) {
       reconsiderAll();
@@ -109,7 +114,7 @@ final class ImportedCatalog {
     }
   }
 
-  /** Copies age with time alone. */
+  /** Updates the freshness, because copies age even without any input. */
   void onTick() {
     imported.forEach(
         (service, each) -> {
@@ -128,7 +133,7 @@ final class ImportedCatalog {
    * @param route the freshness of the route to the datacenter
    */
   Snapshot refresh(Freshness route) {
-    // Even if nothing is wanted yet: the first query may come during a cut.
+    // Subscribe even if nothing is wanted yet, because the first query may come during a partition.
     if (directory == null) {
       directory = open(TopicName.DIRECTORY, false);
     }
@@ -147,7 +152,10 @@ final class ImportedCatalog {
     return show();
   }
 
-  /** The names in the directory, or the stored ones until it has arrived. Immutable. */
+  /**
+   * Returns the names in the directory, or the stored names until it has arrived. The set is
+   * immutable.
+   */
   Set<String> exportedNames() {
     if (directory == null || !directory.topic.hasCopy()) {
       return state.storedDirectories.getOrDefault(datacenter, Set.of());
@@ -169,7 +177,7 @@ final class ImportedCatalog {
     }
   }
 
-  /** The age of the oldest copy; 0 while all changes arrive. */
+  /** Returns the age of the oldest copy, which is 0 while all changes arrive. */
   long ageNanos() {
     return imported.values().stream()
         .filter(each -> each.topic.hasCopy())
@@ -299,7 +307,10 @@ final class ImportedCatalog {
     return !one.topic.isSettled() && state.since(one.openedNanos) < WanLimits.TIMEOUT_NANOS;
   }
 
-  /** A change of route takes a round trip, and must not send clients to another datacenter. */
+  /**
+   * Returns the freshness that follows from a copy's age. A change of route takes a round trip,
+   * which must not send clients to another datacenter.
+   */
   private Freshness byAge(Topic topic) {
     long age = topic.ageNanos();
     return age < WanLimits.TIMEOUT_NANOS
@@ -311,12 +322,12 @@ final class ImportedCatalog {
     return topic.isRejected() ? AT_LIMIT : Cause.UNAVAILABLE.unknown(silence);
   }
 
-  /** Of a service that the directory does not list. */
+  /** Returns the freshness of a service that the directory does not list. */
   private Freshness ofUnlisted() {
     return directory == null ? contact : contact.and(directory.atOrigin);
   }
 
-  /** Of a service that may be exported, and has no subscription. */
+  /** Returns the freshness of a service that may be exported, but has no subscription. */
   private Freshness notImported() {
     if (contact.isUnknown()) {
       return contact;
@@ -326,7 +337,10 @@ final class ImportedCatalog {
         : missing(directory.topic);
   }
 
-  /** Of the lists of services and nodes. They are complete only if everything is imported. */
+  /**
+   * Returns the freshness of the lists of services and nodes. They are complete only if everything
+   * is imported.
+   */
   private Freshness ofLists() {
     if (contact.isUnknown() || !hasDirectory() || !wanted.contains(TopicName.DIRECTORY)) {
       return notImported();
@@ -415,9 +429,9 @@ final class ImportedCatalog {
   /**
    * The imports at one moment.
    *
-   * @param offered the names that the datacenter has; null without a directory
-   * @param contact whether its changes arrive
-   * @param ofUnlisted the freshness of the names that it does not offer
+   * @param offered the names that the datacenter exports, or null without a directory
+   * @param contact current while the datacenter's changes arrive
+   * @param ofUnlisted the freshness of the names that it does not export
    */
   record Snapshot(
       long version,

@@ -123,7 +123,7 @@ final class Imports {
     return shown;
   }
 
-  /** The names that each linked datacenter exports, for the next run. */
+  /** Returns the names that each linked datacenter exports, for the next run. */
   Map<String, Set<String>> directories() {
     Map<String, Set<String>> directories = new TreeMap<>();
     routes

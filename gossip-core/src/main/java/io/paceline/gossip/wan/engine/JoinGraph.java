@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  * (rule X8). Only these belong together, whatever else a gateway has learned.
  */
 final class JoinGraph {
-  /** In place of a datacenter: a join address that has not responded, and may lead to any. */
+  /**
+   * A placeholder for the target of a join address that has not responded, and may lead to any
+   * datacenter.
+   */
   static final String UNRESOLVED = "*";
 
   private final Map<String, List<String>> joined = new TreeMap<>();
@@ -26,13 +29,13 @@ final class JoinGraph {
     unlinked.put(datacenter, itsUnlinked);
   }
 
-  /** Adds further datacenters that one refuses. */
+  /** Adds further datacenters that a datacenter refuses. */
   void unlink(String datacenter, List<String> refused) {
     unlinked.put(
         datacenter, Stream.concat(of(unlinked, datacenter).stream(), refused.stream()).toList());
   }
 
-  /** False only if it is certain that no join addresses connect the two. */
+  /** Returns false only if it is certain that no join addresses connect the two datacenters. */
   boolean mayConnect(String from, String to) {
     if (joined.values().stream().anyMatch(names -> names.contains(UNRESOLVED))) {
       return true;

@@ -37,7 +37,7 @@ public final class LanPool {
   private static final String UNLINK = PREFIX + "_unlink";
   private static final String EXPORT = PREFIX + "_export";
 
-  /** A member that listens on the WAN port, at {@code inPool} for its peers. */
+  /** A member that listens on the WAN port. Members of its own pool reach it at {@code inPool}. */
   record Candidate(Gateway gateway, HostAndPort inPool, boolean external) {}
 
   /** Sums over the members of the datacenter. Only alive candidates can be elected. */
@@ -92,7 +92,10 @@ public final class LanPool {
       return sign > 0 ? byId.with(id, candidate.get()) : byId.without(id);
     }
 
-    /** Includes failed members, so that a crash does not change the datacenter's configuration. */
+    /**
+     * Counts the values of a member's tag. Failed members are included, so that a crash does not
+     * change the datacenter's configuration.
+     */
     private static Multiset<String> plusTag(
         Multiset<String> values, Member member, String tag, int sign) {
       String value = member.tags().get(tag);
@@ -103,7 +106,10 @@ public final class LanPool {
       return eligible().values().stream().limit(WanLimits.GATEWAYS).toList();
     }
 
-    /** All gateways must export the same, so candidates with an external source exclude others. */
+    /**
+     * Returns the electable candidates. All gateways must export the same services, so candidates
+     * with an external source exclude the others.
+     */
     SortedTree<Long, Candidate> eligible() {
       return electableExternal.size() > 0 ? electableExternal : electable;
     }
@@ -115,7 +121,7 @@ public final class LanPool {
   private final List<Member> all;
   private final Totals totals;
 
-  /** The datacenter of each candidate that has not left, also if it is not the local one. */
+  /** The datacenter of each candidate that has not left, even if that is not the local one. */
   private final Multiset<String> candidateDatacenters;
 
   private final List<Candidate> elected;
@@ -128,7 +134,7 @@ public final class LanPool {
   /**
    * Reads the members that have the local member's {@code dc} tag.
    *
-   * @param all immutable, and ordered by name
+   * @param all all members; immutable, and ordered by name
    */
   public LanPool(Member local, List<Member> all) {
     this(local, all, List.of(), Totals.ZERO, Multiset.empty());
@@ -178,14 +184,18 @@ public final class LanPool {
         : datacenters;
   }
 
-  /** The pool of a later member list, in O(log n) for each member that has changed. */
+  /**
+   * Returns the pool for a later member list. It takes O(log n) for each member that has changed.
+   */
   public LanPool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
         ? new LanPool(local, latest, all, totals, candidateDatacenters)
         : new LanPool(local, latest);
   }
 
-  /** The tags that announce a configuration; {@code port} is the bound port of a candidate. */
+  /**
+   * Returns the tags that announce a configuration; {@code port} is the bound port of a candidate.
+   */
   public static Map<String, String> tags(WanConfig config, int port) {
     Map<String, String> tags = new LinkedHashMap<>();
     if (config.isCandidate()) {
@@ -210,7 +220,7 @@ public final class LanPool {
     return key.startsWith(PREFIX);
   }
 
-  /** An address from a peer; empty if it is invalid. */
+  /** Parses an address from a peer. The result is empty if it is invalid. */
   static Optional<HostAndPort> address(String text) {
     try {
       return Optional.of(HostAndPort.parse(text, WanConfig.DEFAULT_PORT))
@@ -285,7 +295,9 @@ public final class LanPool {
     return totals.candidates() > 0;
   }
 
-  /** Why the local member cannot use the gateways of its gossip pool, if it cannot. */
+  /**
+   * Returns the reason why the local member cannot use the gateways of its pool, if there is one.
+   */
   Optional<String> misconfiguration() {
     return hasCandidate()
         ? Optional.empty()
@@ -310,12 +322,12 @@ public final class LanPool {
     return elected.stream().anyMatch(candidate -> candidate.gateway().id() == id);
   }
 
-  /** Whether the local member could be elected, and is not. */
+  /** Returns whether the local member is an electable candidate that was not elected. */
   boolean isStandby() {
     return totals.eligible().get(localId) != null && !isElected(localId);
   }
 
-  /** Whether this is a candidate of the pool, in any status. */
+  /** Returns whether the given ID belongs to a candidate of the pool, in any status. */
   boolean contains(long id) {
     return totals.candidateIds().contains(id);
   }
@@ -324,12 +336,18 @@ public final class LanPool {
     return joins;
   }
 
-  /** With those of members that have left: the graceful restart of one must not unlink the pool. */
+  /**
+   * Returns the join addresses, including those of members that have left, because the graceful
+   * restart of a member must not unlink the pool.
+   */
   List<HostAndPort> joinsWithLeft() {
     return joinsWithLeft;
   }
 
-  /** With those of members that have left, for the opposite reason. */
+  /**
+   * Returns the unlinked datacenters, including those named by members that have left, because the
+   * graceful restart of a member must not link them again.
+   */
   List<String> unlinked() {
     return unlinked;
   }
@@ -348,7 +366,7 @@ public final class LanPool {
     return exports;
   }
 
-  /** The status of a member that runs no engine. */
+  /** Returns the status of a member that runs no engine. */
   public WanStatus idleStatus() {
     return new StatusReport(
         datacenter, members(), List.of(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());

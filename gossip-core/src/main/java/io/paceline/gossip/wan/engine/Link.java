@@ -103,8 +103,9 @@ final class Link {
   }
 
   /**
-   * The dialer starts each exchange. The other side does so only if a large transfer holds up the
-   * dialer's heartbeat. The first samples are taken faster, because a cold JVM inflates them.
+   * Sends a heartbeat if one is due. The dialer starts each exchange; the other side does so only
+   * if a large transfer delays the dialer's heartbeat. The first samples are taken more often,
+   * because a cold JVM inflates them.
    */
   void onTick() {
     long interval = dialled ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
@@ -129,7 +130,10 @@ final class Link {
     }
   }
 
-  /** Whether the peer has been sent an ack. It needs the round trip before the first route. */
+  /**
+   * Returns whether the peer can be sent routes. It must get an ack first, because it needs the
+   * round trip.
+   */
   boolean takesRoutes() {
     return acked;
   }
@@ -139,7 +143,10 @@ final class Link {
     send(new Heartbeat(ack, stampNanos, lastSampleNanos));
   }
 
-  /** Small changes are ignored, so that jitter does not reorder the datacenters. */
+  /**
+   * Records a round trip. Small changes are ignored, so that jitter does not reorder the
+   * datacenters.
+   */
   private void sample(long nanos) {
     if (nanos == 0) {
       return;
@@ -152,7 +159,10 @@ final class Link {
     }
   }
 
-  /** What this link adds to a route. Nothing within the pool, so that its members agree. */
+  /**
+   * Returns the distance that this link adds to a route. It is 0 within the pool, so that all its
+   * members agree on the order of datacenters.
+   */
   long distanceNanos() {
     return inPool ? 0 : roundTripNanos;
   }

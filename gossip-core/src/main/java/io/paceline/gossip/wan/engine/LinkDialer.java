@@ -18,15 +18,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
  * gateway keeps one to each join address and to each gateway that it has learned of. A {@link
- * Standby} probes those of missing datacenters.
+ * Standby} probes the gateways of missing datacenters.
  */
 final class LinkDialer {
   private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-  /** All candidates of a pool may be probing. */
+  /**
+   * The interval of a standby's probes. It is long, because all candidates of a pool may be
+   * probing.
+   */
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** For a join address in the local pool; its name may resolve differently later. */
+  /**
+   * The retry interval for a join address that leads to the local pool. Its name may resolve
+   * differently later.
+   */
   private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   record Target(HostAndPort address, boolean inPool) {}
@@ -52,7 +58,7 @@ final class LinkDialer {
     this.connect = connect;
   }
 
-  /** Dials what is missing and due. */
+  /** Dials the missing links whose backoff has ended. */
   void dial() {
     List<Target> missing = state.serving ? missingAtGateway() : missingAtMember();
     attempts
@@ -88,7 +94,8 @@ final class LinkDialer {
   }
 
   /**
-   * The gateway that was not tried for longest comes first; a hash spreads the members at first.
+   * Returns the gateways that a member may dial, the least recently tried first. Initially, a hash
+   * spreads the members over the gateways.
    */
   private List<Target> missingAtMember() {
     Stream<Target> gateways =
@@ -116,7 +123,10 @@ final class LinkDialer {
     return Stream.concat(unlinkedInPool(), remote(join -> !isJoined(join), each -> true)).toList();
   }
 
-  /** The join addresses and the known gateways without a link, and those that they refer to. */
+  /**
+   * Returns the join addresses and known gateways that have no link, and the gateways that they
+   * have referred to.
+   */
   private Stream<Target> remote(Predicate<HostAndPort> joinWanted, Predicate<Destination> wanted) {
     Stream<Target> joins =
         state.pool.joins().stream().filter(joinWanted).map(join -> new Target(join, false));
@@ -192,7 +202,10 @@ final class LinkDialer {
     return attempt == null ? null : attempt.response;
   }
 
-  /** Whether a join address may lead to a datacenter: it is not the pool's own, nor refused. */
+  /**
+   * Returns whether any join address may lead to another datacenter, because it is neither the
+   * pool's own nor refused.
+   */
   boolean expectsLink() {
     return state.pool.joins().stream()
         .map(join -> attempts.get(new Target(join, false)))
@@ -203,12 +216,15 @@ final class LinkDialer {
     return response != null && response.datacenter().equals(state.pool.datacenter());
   }
 
-  /** One side has refused a link. */
+  /** Records that one side has refused a link. */
   void onRefused(Link link) {
     attempts.values().forEach(attempt -> attempt.refused |= link.equals(attempt.link));
   }
 
-  /** A dialled peer has responded. If it is no gateway, its gateways are dialled instead. */
+  /**
+   * Handles the hello of a dialed peer. If the peer is not a gateway, its gateways are dialed
+   * instead.
+   */
   void onHello(Link link, Hello hello) {
     boolean own = isOwn(hello);
     for (Attempt attempt : attempts.values()) {
@@ -220,9 +236,9 @@ final class LinkDialer {
   }
 
   /**
-   * A dialled link has ended.
+   * Handles the end of a dialed link.
    *
-   * @param failure null if it was closed on purpose
+   * @param failure the error, or null if the link was closed on purpose
    */
   void onClosed(Link link, @Nullable String failure) {
     attempts.forEach(
@@ -241,7 +257,10 @@ final class LinkDialer {
     state.problem("could not link to " + what + target.address() + "; retrying: " + failure);
   }
 
-  /** A learned address may be behind a firewall. That matters only if there is no other route. */
+  /**
+   * Returns whether a failed dial matters. A learned address may be behind a firewall, which is a
+   * problem only if there is no other route.
+   */
   private boolean isNeeded(Target target, Attempt attempt) {
     if (!state.serving && !target.inPool()) {
       return false; // the gateways report it

@@ -40,12 +40,15 @@ final class Links {
 
   // Opening.
 
-  /** Call it when the join addresses, or their responses, may have changed. */
+  /**
+   * Recomputes where the join addresses lead. Call it when they or their responses may have
+   * changed.
+   */
   void updateJoined() {
     state.joined = dialer.joined();
   }
 
-  /** Ends all backoff, for a new role. */
+  /** Ends all backoffs, because the member's role has changed. */
   void dialAgain() {
     dialer.resetBackoff();
   }
@@ -93,7 +96,9 @@ final class Links {
     }
   }
 
-  /** A member of the pool knows it by this id. All come to agree on the lowest. */
+  /**
+   * Handles the ID by which another member knows the pool. All members converge on the lowest ID.
+   */
   void onPoolId(long poolId) {
     if (poolId < state.poolId) {
       state.poolId = poolId;
@@ -116,7 +121,7 @@ final class Links {
       routes.onHello(hello.self());
     }
     if (!link.inPool && routes.isUnlinked(hello.self())) {
-      // The peer has had the local hello, which tells it to forget this side.
+      // The peer has received the local hello, which tells it to forget this side.
       refuseUnlinked(link, hello);
     } else if (isObsolete(link, hello)) {
       close(link, null);
@@ -136,7 +141,7 @@ final class Links {
     }
   }
 
-  /** Both sides come to the same result. */
+  /** Returns whether to keep this link. Both sides reach the same result. */
   private boolean isWanted(Link link, Hello hello) {
     boolean sameDatacenter = hello.datacenter().equals(state.pool.datacenter());
     if (link.inPool) {
@@ -194,13 +199,16 @@ final class Links {
             .formatted(here ? local : peer.datacenter(), here ? peer.datacenter() : local);
     if (link.dialled) {
       refuse(link, peer, reason);
-    } else { // no problem of this side: only the dialer can remove its join address
+    } else { // not reported here, because only the dialer can remove its join address
       link.send(new Refusal(reason));
       close(link, null);
     }
   }
 
-  /** Only the dialer judges: it has learned of the peer, and so knows how the two are connected. */
+  /**
+   * Returns whether no join addresses connect the two datacenters any more. Only the dialer decides
+   * this, because it has learned of the peer, and so knows how the two are connected.
+   */
   private boolean isObsolete(Link link, Hello peer) {
     return link.dialled
         && !link.inPool
@@ -246,9 +254,10 @@ final class Links {
 
   /**
    * Closes the links to gateways that their pool has replaced, without waiting for a timeout. Only
-   * a change counts, because the halves of a split pool disagree for long.
+   * a change counts, because the halves of a split pool may disagree for a long time.
    *
-   * @param source the gateway that says so. If it leaves, it may still have a goodbye to send
+   * @param source the gateway that reports the change. If it leaves, it may still have a goodbye to
+   *     send
    */
   void closeReplaced(long source, List<Gateway> before, List<Gateway> after) {
     for (Link link : List.copyOf(state.gatewayLinks)) {

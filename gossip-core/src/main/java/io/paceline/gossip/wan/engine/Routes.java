@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The link by which each remote datacenter is reached. A path-vector protocol, as BGP (RFC 4271):
- * each gateway announces its best routes, and ignores those that already pass through it.
+ * Chooses the link over which each remote datacenter is reached. It is a path-vector protocol like
+ * BGP (RFC 4271): each gateway announces its best routes, and ignores those that already pass
+ * through it.
  */
 final class Routes {
   private final WanState state;
@@ -27,7 +28,10 @@ final class Routes {
   private final Runnable onChanged;
   private final Map<String, Destination> destinations = new TreeMap<>();
 
-  /** {@code onChanged} runs when a datacenter is new, removed, or has another route. */
+  /**
+   * Creates the table. {@code onChanged} runs when a datacenter is added or removed, or gets
+   * another route.
+   */
   Routes(WanState state, Exports exports, Runnable onChanged) {
     this.state = state;
     this.exports = exports;
@@ -38,7 +42,7 @@ final class Routes {
     return Collections.unmodifiableMap(destinations);
   }
 
-  /** The route to the local datacenter. */
+  /** Returns the route to the local datacenter. */
   Route local() {
     LanPool pool = state.pool;
     return new Route(
@@ -56,13 +60,13 @@ final class Routes {
             pool.unlinked()));
   }
 
-  /** Whether a route is of a pool that cannot have its name, because another one has it. */
+  /** Returns whether a route leads to a pool that claims a name which another pool owns. */
   boolean isRival(Route route) {
     Destination known = destinations.get(route.datacenter());
     return known != null && known.rejects(route.pool());
   }
 
-  /** The datacenters that have not left, and are not unlinked. */
+  /** Returns the datacenters that have not left, and are not unlinked. */
   List<Destination> linked() {
     return destinations.values().stream()
         .filter(each -> !each.hasEnded() && !isUnlinked(each.route))
@@ -75,7 +79,10 @@ final class Routes {
         || route.pool().unlinked().contains(state.pool.datacenter());
   }
 
-  /** Where to subscribe. A member always uses its gateway, which may have a stale copy. */
+  /**
+   * Returns the link on which to subscribe to a datacenter. A member always uses its gateway, which
+   * may have a stale copy.
+   */
   @Nullable Link upstream(String datacenter) {
     if (!state.serving) {
       return state.gatewayLinks.stream().findFirst().orElse(null);
@@ -93,7 +100,7 @@ final class Routes {
         .forEach(this::add);
   }
 
-  /** The datacenters for the next run, without the figures that change often. */
+  /** Returns the datacenters for the next run, without the values that change often. */
   List<Route> remembered() {
     return destinations.values().stream().map(Routes::remembered).toList();
   }
@@ -109,7 +116,10 @@ final class Routes {
         pool.with(Math.min(pool.members(), 2), pool.gateways()));
   }
 
-  /** A member tells its new gateway what it knows: that may have been restarted. */
+  /**
+   * Tells a member's new gateway which datacenters the member knows, because the gateway may have
+   * been restarted.
+   */
   void remind(Link gateway) {
     destinations.values().forEach(each -> gateway.send(each.withdrawn()));
   }
@@ -142,8 +152,9 @@ final class Routes {
   }
 
   /**
-   * A peer that is being separated ends all datacenters on this side, which says nothing here. Its
-   * withdrawal may be the first news of that.
+   * Returns whether a peer's withdrawal may end a datacenter. A peer that is being unlinked ends
+   * all datacenters on this side, which does not apply here. Its withdrawal may be the first sign
+   * of the unlink.
    */
   private boolean mayEnd(Link link, Destination destination, Route withdrawal) {
     String peer = link.peer().datacenter();
@@ -158,7 +169,7 @@ final class Routes {
 
   /**
    * Returns whether a rival's route wins. It does only if the two gateways of this pool have
-   * accepted different pools at the same moment: they agree on the older one.
+   * accepted different pools at the same moment. They then agree on the older one.
    */
   private boolean settleRivalry(Link link, Route route) {
     if (route.isWithdrawn()) {
@@ -213,7 +224,7 @@ final class Routes {
     return true;
   }
 
-  /** A link has closed, or its round trip has changed. */
+  /** Chooses the routes again after a link has closed, or its round trip has changed. */
   void reconsider(Link link) {
     link.received.forEach((name, route) -> choose(name, link.heardNanos() - route.ageNanos()));
   }
@@ -237,9 +248,9 @@ final class Routes {
   }
 
   /**
-   * The route with the fewest datacenters, then the fewest hops; among equals the current one. A
-   * gateway that sees only a small part of its pool comes last, because it exports only that part.
-   * So does one whose catalog is not current.
+   * Returns the link of the best route: the one with the fewest datacenters, and then the fewest
+   * hops. In a tie, the current route stays. A gateway that sees only a small part of its pool
+   * comes last, because it exports only that part. So does one whose catalog is not current.
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
@@ -258,7 +269,7 @@ final class Routes {
         .orElse(null);
   }
 
-  /** The datacenters between the local one and the end of a route. */
+  /** Returns the datacenters between the local one and the end of a route. */
   List<String> via(Route route) {
     List<String> via = new ArrayList<>();
     for (Hop hop : route.path()) {
@@ -294,7 +305,10 @@ final class Routes {
 
   // Unlinking.
 
-  /** A hello is all that a gateway hears from a datacenter that it does not link to any more. */
+  /**
+   * Handles a hello, which is all that a gateway hears from a datacenter that it no longer links
+   * to.
+   */
   void onHello(Route self) {
     Destination known = destinations.get(self.datacenter());
     if (known != null && !known.isReachable() && !known.isOnlyPart(self.pool())) {
@@ -303,7 +317,7 @@ final class Routes {
     }
   }
 
-  /** Where the join addresses of all known datacenters lead. */
+  /** Returns the graph of where the join addresses of all known datacenters lead. */
   JoinGraph joinGraph() {
     JoinGraph graph = new JoinGraph();
     graph.add(state.pool.datacenter(), state.joined, state.pool.unlinked());
@@ -361,8 +375,9 @@ final class Routes {
   /**
    * Sends the routes that a peer needs immediately.
    *
-   * @param heartbeat also sends one route whose figures have changed. So the traffic of a link does
-   *     not grow with the joins and leaves in all other datacenters
+   * @param heartbeat also sends one route whose round trip or size has changed. Sending only one
+   *     means that the traffic of a link does not grow with the joins and leaves in all other
+   *     datacenters
    */
   void announce(Link link, boolean heartbeat) {
     if (!state.serving || !link.takesRoutes()) {

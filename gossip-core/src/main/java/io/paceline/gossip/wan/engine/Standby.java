@@ -13,10 +13,16 @@ import java.util.concurrent.TimeUnit;
  * reach a datacenter that the elected ones cannot. It finds that out by exchanging hellos.
  */
 final class Standby {
-  /** A failed gateway is replaced within this time, so candidates do not probe earlier. */
+  /**
+   * How long a datacenter must be missing before candidates probe it. A failed gateway is replaced
+   * within this time.
+   */
   private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** From the first contact. After a heal, the elected gateways link again within this time. */
+  /**
+   * How long after its first contact a standby waits before it serves. After a partition heals, the
+   * elected gateways link again within this time.
+   */
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   private static final long CONTACT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -56,7 +62,7 @@ final class Standby {
             || (!known.isReachable() && state.since(known.lostNanos) >= MISSED_NANOS));
   }
 
-  /** A candidate of another datacenter has sent a hello, and is not refused. */
+  /** Records the hello of a candidate of another datacenter that is not refused. */
   void onHello(Hello hello) {
     boolean warmingUp = !hello.serving() && hello.isElected();
     if (isProbing()
@@ -98,7 +104,10 @@ final class Standby {
             .noneMatch(route -> route != null && outranksThisGateway(route));
   }
 
-  /** Of two standbys that both serve, the one with the lower id stays. */
+  /**
+   * Returns whether the route's gateway takes precedence. If two standbys serve, the one with the
+   * lower ID stays.
+   */
   private boolean outranksThisGateway(Route route) {
     return route.path().stream()
         .filter(hop -> hop.datacenter().equals(state.pool.datacenter()))

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The local copy of one service of one datacenter. It has one upstream and any subscribers. */
+/**
+ * The local copy of one service of one datacenter. It has one upstream and any number of
+ * subscribers.
+ */
 final class Topic {
   /*
    * Copies have no versions and no tombstones. Two rules keep a removed instance from returning:
@@ -35,7 +38,10 @@ final class Topic {
   final TopicContent entries;
   final Subscribers subscribers;
 
-  /** Gets the changes, also none if only the age has changed; null unless imported here. */
+  /**
+   * Receives the changes, which are empty if only the age has changed. It is null unless the local
+   * member imports this topic.
+   */
   @Nullable Consumer<Map<String, Bytes>> importer;
 
   private final WanState state;
@@ -59,7 +65,10 @@ final class Topic {
   private boolean hadResponse;
   private boolean hasCopy;
 
-  /** Whether the origin's changes arrive; if not, they did until {@link #currentUntilNanos}. */
+  /**
+   * Whether the origin's changes are arriving. If not, they arrived until {@link
+   * #currentUntilNanos}.
+   */
   private boolean current;
 
   private long currentUntilNanos;
@@ -73,7 +82,10 @@ final class Topic {
     this.upstreamSinceNanos = state.nowNanos;
   }
 
-  /** 0 while the origin's changes arrive; {@link WanLimits#AGE_NANOS} only without a copy. */
+  /**
+   * Returns the age of the copy: 0 while the origin's changes arrive, and {@link
+   * WanLimits#AGE_NANOS} only if there is no copy.
+   */
   long ageNanos() {
     if (!hasCopy) {
       return WanLimits.AGE_NANOS;
@@ -101,14 +113,14 @@ final class Topic {
     return importer == null && subscribers.isEmpty();
   }
 
-  /** At the origin: the content has changed, and its oldest part has this age. */
+  /** Applies changes at the origin. The age is that of the oldest part of the content. */
   void export(Map<String, Bytes> changes, long ageNanos) {
     if (!changes.isEmpty() || !hasCopy || current != (ageNanos == 0)) {
       apply(changes, Math.min(ageNanos, WanLimits.AGE_NANOS - 1));
     }
   }
 
-  /** Away from the origin: a peer has been added to the subscribers. */
+  /** Handles a new subscriber at a gateway that is not the origin. */
   void onSubscribe(Link link, boolean fresh) {
     if (!fresh && isSettled()) {
       subscribers.respond(link, ageNanos());
@@ -117,7 +129,7 @@ final class Topic {
     }
   }
 
-  /** Changes the upstream; null for none. */
+  /** Changes the upstream link. Null means that there is none. */
   void follow(@Nullable Link link) {
     if (!Objects.equals(link, upstream)) {
       unsubscribe();
@@ -223,8 +235,9 @@ final class Topic {
   }
 
   /**
-   * Without a directory every name is unknown, which must end even if its datacenter is gone. The
-   * stored one is only the fallback, because it lacks what was exported while this member was down.
+   * Falls back to the stored directory. Without a directory every name is unknown, and that must
+   * end even if the datacenter is gone. The stored one is only a fallback, because it lacks what
+   * was exported while this member was down.
    */
   private void useStoredDirectory() {
     if (name.isDirectory()
@@ -240,7 +253,10 @@ final class Topic {
     }
   }
 
-  /** A directory is kept: it says which names an unreachable datacenter may have. */
+  /**
+   * Drops a copy that is too old. A directory is kept, because it says which names an unreachable
+   * datacenter may have.
+   */
   private void expire() {
     if (!current
         && !name.isDirectory()
@@ -272,7 +288,10 @@ final class Topic {
     return fits;
   }
 
-  /** Charges the peer for which the topic was opened, until it is closed; false without room. */
+  /**
+   * Charges memory to the peer for which the topic was opened, until it is closed. Returns false if
+   * there is no room.
+   */
   boolean chargeOpener(String peer, long bytes) {
     boolean fits = budget.take(peer, bytes);
     opener = peer;
@@ -280,7 +299,9 @@ final class Topic {
     return fits;
   }
 
-  /** At the origin: the opener pays for content of this size from now on; false without room. */
+  /**
+   * Charges the opener for content of this size, at the origin. Returns false if there is no room.
+   */
   boolean chargeExport(long bytes) {
     boolean fits = chargeOpener(opener, bytes - exportBytes);
     exportBytes = fits ? bytes : exportBytes;
@@ -290,11 +311,13 @@ final class Topic {
   /** The peers that subscribe to one topic, and what each of them waits for. */
   static final class Subscribers {
     private enum Phase {
-      /** Has no response yet, and came after the last request to the upstream. */
+      /**
+       * The subscriber has no response yet, and subscribed after the last request to the upstream.
+       */
       WAITING,
-      /** Gets the response to the pending request. */
+      /** The subscriber will get the response to the pending request. */
       REQUESTED,
-      /** Has the local copy, and gets its changes. */
+      /** The subscriber has the local copy, and receives its changes. */
       ACTIVE
     }
 
@@ -304,7 +327,7 @@ final class Topic {
       long digest;
       Phase phase = Phase.WAITING;
 
-      /** Whether it may have further entries, from its earlier copy. */
+      /** Whether the subscriber may have extra entries from its earlier copy. */
       boolean merged;
 
       Subscriber(Subscribe request) {
@@ -339,7 +362,9 @@ final class Topic {
       return all.values().stream().anyMatch(each -> each.phase == Phase.WAITING);
     }
 
-    /** A request goes upstream; returns whether a subscriber needs a fresh response to it. */
+    /**
+     * Records that a request is sent upstream. Returns whether a subscriber needs a fresh response.
+     */
     boolean onRequest() {
       boolean fresh = false;
       for (Subscriber each : all.values()) {
@@ -352,7 +377,8 @@ final class Topic {
     }
 
     /**
-     * Responds to those that accept any copy and, after a response, to those that waited for it.
+     * Responds to the subscribers that accept any copy. After a response from the upstream, it also
+     * responds to those that waited for one.
      */
     void respondToAll(boolean response, long ageNanos) {
       all.forEach(
@@ -376,7 +402,7 @@ final class Topic {
           TopicContent.split(whole ? entries.values() : Map.of()));
     }
 
-    /** Responds to all that wait, by adding the local copy to theirs. */
+    /** Responds to all waiting subscribers by merging the local copy into theirs. */
     void mergeIntoCopies() {
       all.forEach(
           (link, each) -> {
@@ -388,7 +414,7 @@ final class Topic {
           });
     }
 
-    /** Removes what {@link #mergeIntoCopies} has left. */
+    /** Removes the extra entries that {@link #mergeIntoCopies} has left at subscribers. */
     void replaceMergedCopies() {
       all.forEach(
           (link, each) -> {
@@ -409,7 +435,10 @@ final class Topic {
           });
     }
 
-    /** The local copy is about to expire. Subscribers keep theirs, for their own stale time. */
+    /**
+     * Stops updating the subscribers, because the local copy is about to expire. They keep their
+     * copies for their own stale time.
+     */
     void suspend() {
       for (Subscriber each : all.values()) {
         if (each.phase == Phase.ACTIVE) {

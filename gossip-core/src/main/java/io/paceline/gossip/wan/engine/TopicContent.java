@@ -22,7 +22,7 @@ final class TopicContent {
   /** The value of a key that only has to exist: a name in a directory, or {@link #INCOMPLETE}. */
   static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
 
-  /** About what a map entry with its objects takes. */
+  /** The approximate heap overhead of a map entry with its objects. */
   private static final int OVERHEAD_BYTES = 128;
 
   private final TopicName topic;
@@ -34,31 +34,31 @@ final class TopicContent {
     this.topic = topic;
   }
 
-  /** The entries of a directory that lists these services. */
+  /** Returns the entries of a directory that lists the given services. */
   static Map<String, Bytes> directory(Set<String> services) {
     Map<String, Bytes> entries = new TreeMap<>();
     services.forEach(service -> entries.put(service, PRESENT));
     return entries;
   }
 
-  /** What an entry counts against the size of a message; more than it takes in a message. */
+  /** Returns an upper bound for the size of an entry in a message. */
   static int bytes(String key, Bytes value) {
     return Bytes.utf8(key).size() + value.size() + OVERHEAD_BYTES;
   }
 
-  /** What entries take in memory at their origin, where they are not decoded. */
+  /** Returns the heap that entries take at their origin, where they are not decoded. */
   static long bytes(Map<String, Bytes> entries) {
     return entries.entrySet().stream()
         .mapToLong(each -> bytes(each.getKey(), each.getValue()))
         .sum();
   }
 
-  /** What the content takes in memory, here and decoded in an imported catalog. */
+  /** Returns the heap that the content takes, both here and decoded in an imported catalog. */
   long heapBytes() {
     return heapBytes;
   }
 
-  /** The same for one entry. */
+  /** Returns the heap that one entry takes, both here and decoded in an imported catalog. */
   long heapBytes(String key, Bytes value) {
     long encoded = 2 * HeapSize.of(key) + HeapSize.of(value) + OVERHEAD_BYTES;
     if (topic.isDirectory() || value.isEmpty()) {
@@ -72,7 +72,7 @@ final class TopicContent {
     }
   }
 
-  /** Splits entries into parts that fit a message; at least one part. */
+  /** Splits entries into parts that each fit into a message. There is always at least one part. */
   static List<Map<String, Bytes>> split(Map<String, Bytes> entries) {
     List<Map<String, Bytes>> parts = new ArrayList<>(List.of(new LinkedHashMap<>()));
     int room = WanLimits.ENTRY_BYTES;
@@ -96,7 +96,7 @@ final class TopicContent {
     return digest;
   }
 
-  /** The changes that lead to this content. */
+  /** Returns the changes that lead to this content. */
   Map<String, Bytes> changesTo(Map<String, Bytes> content) {
     Map<String, Bytes> changes = new LinkedHashMap<>(content);
     values.forEach(

@@ -6,7 +6,9 @@ package io.paceline.gossip.wan.engine;
  * @param reader the datacenter that imports it; a gateway in transit keeps a copy for each reader
  */
 record TopicName(String datacenter, String service, String reader) {
-  /** In place of a service: the topic whose keys are the names of all exported services. */
+  /**
+   * The service name of the directory: the topic whose keys are the names of all exported services.
+   */
   static final String DIRECTORY = "*";
 
   boolean isDirectory() {

@@ -26,9 +26,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of links to bytes and back: a type, then the fields as msgpack values
- * (docs/reference/wire.md). Unknown types and trailing fields are ignored, so that later releases
- * can add both.
+ * Encodes and decodes the messages of links. A message is a type, followed by the fields as msgpack
+ * values (docs/reference/wire.md). Unknown types and trailing fields are ignored, so that later
+ * releases can add both.
  */
 final class WanCodec {
   private static final int HELLO = 1;
@@ -126,7 +126,7 @@ final class WanCodec {
     out.uint64(Math.min(nanos, WanLimits.AGE_NANOS));
   }
 
-  /** The message, or null if its type is unknown. */
+  /** Decodes a message. Returns null if its type is unknown. */
   static @Nullable WanMessage decode(Bytes message) throws WireFormatException {
     MsgpackReader in = new MsgpackReader(message.toByteArray());
     return switch (in.rawByte()) {

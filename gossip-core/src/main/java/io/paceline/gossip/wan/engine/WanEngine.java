@@ -38,31 +38,58 @@ import org.jspecify.annotations.Nullable;
  *    pool's key       TLS                  TLS
  * </pre>
  *
- * {@link LanPool} elects the gateways, {@link Standby} adds one if necessary, {@link Links}
- * connects them, and {@link Routes} finds a link for each datacenter. Subscriptions travel to the
- * right, and each {@link Topic} passes changes to the left, from {@link Exports} to {@link
- * Imports}.
+ * <p>Each datacenter is a gossip pool of its own, and pools never gossip with each other. Instead,
+ * {@link LanPool} elects two members of each pool as <em>gateways</em>, and {@link Standby} adds a
+ * third if those cannot reach a datacenter. {@link Links} connects the gateways of different
+ * datacenters, and each ordinary member to one gateway of its own pool. Over these links, {@link
+ * Routes} finds a path to each datacenter, through others if necessary.
+ *
+ * <p>Services are not replicated in advance. The unit of replication is a {@link Topic}: one
+ * service of one datacenter. Suppose that a client in Berlin asks for {@code web} in Paris. Its
+ * member subscribes to that topic at its gateway, and the gateway subscribes along its route. In
+ * Paris, {@link Exports} fills the topic from the local catalog. The content, and every later
+ * change, travels back over the same links, and {@link Imports} decodes it into a catalog. A
+ * gateway subscribes only once however many members want the topic, so a change crosses each link
+ * once. A special topic, the <em>directory</em>, lists the exported names, so a member knows
+ * without asking that another name does not exist.
+ *
+ * <p>When a link breaks, the routes change and the subscriptions follow them. If no route is left,
+ * each member keeps its copies, marked as stale, until the stale time has passed.
  */
 public final class WanEngine {
   /** The freshness of what is about to arrive, so that a query may wait for it. */
   public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
-  /** A new gateway waits this long to be dialled. Its peers retry every 3 s. */
+  /** How long a new gateway waits to be dialed. Its peers retry every 3 s. */
   private static final long DIAL_BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A gateway has told its members of the datacenters by then, unless it is out of order. */
+  /**
+   * How long a member waits for its gateway to list the datacenters. A working gateway needs less.
+   */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** Directories may change many times a second, and each write replaces the whole file. */
+  /**
+   * The pause between two writes to disk. Directories may change many times a second, and each
+   * write replaces the whole file.
+   */
   private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** A member that has just joined is still fetching the catalog, and would export only a part. */
+  /**
+   * How long a new member waits before it serves. It is still fetching the catalog, and would
+   * export only a part.
+   */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** A pool retries its seeds every 15 s, and each failed member about every 30 s. */
+  /**
+   * How long a gateway that has just started may still be looking for its pool. A pool retries its
+   * seeds every 15 s, and each failed member about every 30 s.
+   */
   private static final long ALONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Routes change in rounds, so that a mesh does not try every path to a lost datacenter. */
+  /**
+   * The length of a round. Routes change in rounds, so that a mesh does not try every path to a
+   * lost datacenter.
+   */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final WanState state;
@@ -82,7 +109,7 @@ public final class WanEngine {
 
   private boolean roundScheduled;
 
-  /** An engine whose first deadline is due now. */
+  /** Creates an engine whose first deadline is due now. */
   public WanEngine(
       long nowNanos,
       WanConfig config,
@@ -113,12 +140,15 @@ public final class WanEngine {
 
   // Inputs of the local member.
 
-  /** The member list has changed. */
+  /** Handles a change of the member list. */
   public void onMembers(long nowNanos, Member local, List<Member> all) {
     input(nowNanos, () -> changePool(state.pool.next(local, all)));
   }
 
-  /** The catalog to export from. The first call says that the member has joined its pool. */
+  /**
+   * Sets the catalog to export from. The first call also signals that the member has joined its
+   * pool.
+   */
   public void onCatalog(long nowNanos, CatalogSnapshot catalog) {
     if (!hasCatalog) {
       hasCatalog = true;
@@ -136,8 +166,8 @@ public final class WanEngine {
   }
 
   /**
-   * The driver has found a problem, such as an expired certificate. It repeats this while that
-   * lasts.
+   * Reports a problem that the driver has found, such as an expired certificate. The driver repeats
+   * the call while the problem lasts.
    */
   public void onProblem(long nowNanos, String text) {
     input(nowNanos, () -> state.problem(text));
@@ -150,12 +180,14 @@ public final class WanEngine {
 
   // Inputs of streams.
 
-  /** A peer has opened a stream, authenticated by the pool's key or else by TLS. */
+  /**
+   * Handles a stream that a peer has opened. It is authenticated by the pool's key, or else by TLS.
+   */
   public void onAccepted(long nowNanos, WanStream stream, boolean inPool) {
     input(nowNanos, () -> links.accept(stream, inPool));
   }
 
-  /** One message; an invalid one closes its stream. */
+  /** Handles one message. An invalid message closes its stream. */
   public void onMessage(long nowNanos, WanStream stream, Bytes message) {
     Link link = links.of(stream);
     if (link != null) {
@@ -163,7 +195,7 @@ public final class WanEngine {
     }
   }
 
-  /** A stream has ended, or could not be opened. */
+  /** Handles a stream that has ended, or could not be opened. */
   public void onClosed(long nowNanos, WanStream stream, String reason) {
     Link link = links.of(stream);
     if (link != null) {
@@ -173,23 +205,28 @@ public final class WanEngine {
 
   // Results.
 
-  /** When {@link #onDeadline} is next due. */
+  /** Returns when {@link #onDeadline} is next due. */
   public long nextDeadline() {
     return timers.next();
   }
 
-  /** The remote datacenters in failover order: the same object as long as nothing changed. */
+  /**
+   * Returns the remote datacenters in failover order: the same object as long as nothing changed.
+   */
   public List<RemoteDatacenter> datacenters() {
     return imports.datacenters();
   }
 
-  /** Whether {@link #datacenters} is complete. If no gateway says so in time, it counts as such. */
+  /**
+   * Returns the freshness of the list of {@link #datacenters}. If no gateway confirms the list in
+   * time, it counts as complete anyway.
+   */
   public Freshness freshness() {
     boolean awaited = !state.knowsDatacenters && state.pool.hasCandidate();
     return awaited && state.since(startedNanos) < STARTING_NANOS ? PENDING : Freshness.CURRENT;
   }
 
-  /** The state as of the last input. */
+  /** Returns the state as of the last input. */
   public WanStatus status() {
     return new StatusReport(
         state.pool.datacenter(),
@@ -293,9 +330,9 @@ public final class WanEngine {
   }
 
   /**
-   * One link brings the routes of all datacenters that are connected, so a further join address
-   * that stays silent is not waited for. A datacenter that was never linked is not waited for long:
-   * no member has had its services.
+   * Returns whether the search for datacenters is over. One link brings the routes of all connected
+   * datacenters, so the engine does not wait for other join addresses that stay silent. It waits
+   * only briefly for a datacenter that was never linked, because no member has had its services.
    */
   private boolean hasFoundDatacenters() {
     return state.serving

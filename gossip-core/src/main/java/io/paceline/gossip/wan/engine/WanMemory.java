@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an engine starts with: the id of its pool, and the datacenters that it knew before a
- * restart, with the names that they exported. It is stored as lines, each a message in Base64.
- * Immutable.
+ * The state that an engine restores at its start: the id of its pool, and the datacenters that it
+ * knew before a restart, with the names that they exported. It is stored as lines, each a message
+ * in Base64. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
@@ -39,8 +39,8 @@ public final class WanMemory {
   }
 
   /**
-   * Reads what {@link WanOutbox#store} got. Without it, the member proposes a new id. That begins
-   * with the time, so the lowest id in a pool is its oldest.
+   * Restores the lines that were passed to {@link WanOutbox#store}. Without them, the member
+   * proposes a new pool ID. An ID begins with the time, so the lowest ID in a pool is the oldest.
    *
    * @param lines empty at a first start; a line of another format is ignored
    */

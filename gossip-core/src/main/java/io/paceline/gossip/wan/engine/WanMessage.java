@@ -10,7 +10,8 @@ sealed interface WanMessage {
   /**
    * The first message of each side.
    *
-   * @param nonce of two links between the same gateways, the one dialled with the lower nonce stays
+   * @param nonce breaks the tie between two links of the same gateways: the one that was dialed
+   *     with the lower nonce stays
    * @param serving whether the sender serves as a gateway
    * @param self the route to the sender's datacenter, with the sender as its only hop
    */
@@ -20,7 +21,7 @@ sealed interface WanMessage {
       return self.datacenter();
     }
 
-    /** The sender's {@link Gateway#id}. */
+    /** Returns the sender's {@link Gateway#id}. */
     long id() {
       return self.origin().id();
     }
@@ -64,7 +65,10 @@ sealed interface WanMessage {
       boolean ended,
       PoolInfo pool)
       implements WanMessage {
-    /** The age of a catalog that still receives changes. Its route comes last, but stays. */
+    /**
+     * The special age of a partial catalog, which still receives changes. Its route is ranked last,
+     * but is not withdrawn.
+     */
     static final long PARTIAL = 1;
 
     boolean isWithdrawn() {
@@ -103,7 +107,7 @@ sealed interface WanMessage {
    *
    * @param serial returned in updates, so that those of an earlier subscription can be ignored
    * @param fresh whether the response must have been read at the origin after this request
-   * @param digest of the subscriber's copy; an equal copy is not sent again
+   * @param digest the digest of the subscriber's copy; an equal copy is not sent again
    */
   record Subscribe(TopicName topic, long serial, boolean fresh, long digest)
       implements WanMessage {}
@@ -143,7 +147,10 @@ sealed interface WanMessage {
       boolean alone,
       List<String> joined,
       List<String> unlinked) {
-    /** A pool that has lost its id with all its members is recognized by a gateway. */
+    /**
+     * Returns whether both describe the same pool. A pool that has lost its ID, together with all
+     * its members' state, is recognized by a gateway that both lists have.
+     */
     boolean isSamePool(PoolInfo other) {
       return id == other.id
           || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
@@ -164,7 +171,10 @@ sealed interface WanMessage {
    * @param id a hash of its name and gossip address, because names repeat across pools
    */
   record Gateway(long id, String name, HostAndPort address) {
-    /** Unlike the id, this does not depend on the name of the datacenter. */
+    /**
+     * Returns whether both have the same name and address. Unlike the ID, these do not depend on
+     * the datacenter's name.
+     */
     boolean isSameAgent(Gateway other) {
       return name.equals(other.name) && address.equals(other.address);
     }

@@ -12,7 +12,7 @@ public interface WanOutbox {
    */
   WanStream connect(HostAndPort address, boolean inPool);
 
-  /** Keeps these lines for {@link WanMemory#restore} after a restart, in place of earlier ones. */
+  /** Stores these lines for {@link WanMemory#restore} after a restart, replacing earlier ones. */
   void store(List<String> lines);
 
   /** Logs a change of role or reachability. */

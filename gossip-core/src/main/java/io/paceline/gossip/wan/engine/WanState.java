@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** What all parts of an engine read, and the log of their problems. */
+/** The state that all parts of an engine share, and the log of their problems. */
 final class WanState {
   private static final int PROBLEMS_MAX = 32;
   private static final long PROBLEM_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -46,7 +46,9 @@ final class WanState {
   /** Whether the local member has just started, and may not have found its pool yet. */
   boolean alone;
 
-  /** Whether the local member has learned which datacenters are linked. It stays true. */
+  /**
+   * Whether the local member has learned which datacenters are linked. Once true, it stays true.
+   */
   boolean knowsDatacenters;
 
   /** The names that each linked datacenter was last known to export, also in an earlier run. */

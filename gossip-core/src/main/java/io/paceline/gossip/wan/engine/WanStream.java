@@ -4,7 +4,7 @@ import io.paceline.catalog.Bytes;
 
 /** An authenticated, ordered stream of messages. Calls must never re-enter the engine. */
 public interface WanStream {
-  /** Queues a message, also while the stream is still connecting. Ignored once it is closed. */
+  /** Queues a message, even while the stream is still connecting. A closed stream ignores it. */
   void send(Bytes message);
 
   /** Whether the peer has presented a certificate with exactly this DNS name, in any case. */

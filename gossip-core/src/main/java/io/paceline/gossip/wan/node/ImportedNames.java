@@ -43,6 +43,8 @@ final class ImportedNames {
   private volatile long allQueriedNanos;
 
   /**
+   * Creates an empty table.
+   *
    * @param hasInstances whether instances of a service are imported
    * @param isPending whether a response about a service is about to arrive
    */
@@ -80,7 +82,10 @@ final class ImportedNames {
     }
   }
 
-  /** Queries for random names must not displace a service that may have to fail over. */
+  /**
+   * Evicts names without instances, so that queries for random names cannot displace a service that
+   * may have to fail over.
+   */
   private void evict() {
     for (int i = 0; i < EVICTION_SCAN && queried.size() > EVICTION_SIZE; i++) {
       String name = evictionOrder.remove();
@@ -121,7 +126,10 @@ final class ImportedNames {
     }
   }
 
-  /** Opposite changes cancel, so that they do not pile up while no engine takes them. */
+  /**
+   * Records a change. Opposite changes cancel out, so that they do not pile up while no engine
+   * takes them.
+   */
   private void noteChange(String name, boolean wanted) {
     if (!changes.remove(name, !wanted)) {
       changes.put(name, wanted);
@@ -129,7 +137,7 @@ final class ImportedNames {
     onChanged.run();
   }
 
-  /** The names that have become wanted (true) or unwanted since the last call. */
+  /** Returns the names that have become wanted (true) or unwanted since the last call. */
   synchronized Map<String, Boolean> takeChanges() {
     Map<String, Boolean> taken = changes;
     changes = new LinkedHashMap<>();

@@ -78,12 +78,10 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
 
-  /** Kept, so that a status reads only the members that have changed since the last one. */
+  /** The last pool, cached so that a status reads only the members that have changed since. */
   private volatile @Nullable LanPool idlePool;
 
-  /**
-   * @param stored the store's {@link NodeStore#lastDatacenters}
-   */
+  /** Creates the component. {@code stored} is the store's {@link NodeStore#lastDatacenters}. */
   public NodeWan(
       WanConfig config, NettyDriver node, NodeEvents events, NodeStore store, List<String> stored) {
     this.config = config;
@@ -130,7 +128,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     }
   }
 
-  /** The bound port, 0 if there is none. */
+  /** Returns the bound port, or 0 if there is none. */
   public int port() {
     return address.isPresent() ? address.get().getPort() : 0;
   }
@@ -155,7 +153,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     }
   }
 
-  /** Only a candidate needs the catalog. */
+  /** Passes the node's state to the engine. Only a candidate needs the catalog. */
   @Override
   public void onState(NodeState state) {
     if (config.isCandidate() || state.members() != members) {
@@ -163,7 +161,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     }
   }
 
-  /** An input of the engine has changed. */
+  /** Schedules an update of the engine, because one of its inputs has changed. */
   private void feedSoon() {
     WanDriver running = driver;
     if (running != null && started && !feedDue.getAndSet(true)) {
@@ -195,7 +193,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     return new LanPool(state.localMember(), state.members());
   }
 
-  /** Null while this node could not serve as a gateway. */
+  /** Returns the catalog to export, or null while this node could not serve as a gateway. */
   private @Nullable CatalogSnapshot exported() {
     if (!config.isCandidate() || (config.externalSource() && source == null)) {
       return null;
@@ -264,7 +262,10 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     return ready || hasMissedItsCluster();
   }
 
-  /** Such a member hears of no linked datacenter, so it has nothing to wait for. */
+  /**
+   * Returns whether the member cannot find its cluster. It then hears of no linked datacenter, so
+   * it has nothing to wait for.
+   */
   private boolean hasMissedItsCluster() {
     Freshness pool = events.state().catalog().freshness();
     return pool.isUnknown() && !isLoading(pool);
@@ -325,7 +326,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
             .thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
   }
 
-  /** When the WAN certificates expire. */
+  /** Returns the metrics that tell when the WAN certificates expire. */
   List<Metric> certificateMetrics() {
     WanDriver running = driver;
     return running == null ? List.of() : running.metrics();

@@ -75,7 +75,7 @@ public final class WanMetrics {
 
   private final List<Metric> metrics = new ArrayList<>();
 
-  /** The node's other metrics, followed by these. */
+  /** Returns the node's other metrics, followed by those of the links. */
   public static CompletableFuture<List<Metric>> after(
       CompletableFuture<List<Metric>> others, NodeWan wan) {
     return others.thenCombine(
@@ -86,7 +86,10 @@ public final class WanMetrics {
                 .toList());
   }
 
-  /** None while the node knows no gateway, no other datacenter and no problem. */
+  /**
+   * Returns the metrics. There are none while the node knows no gateway, no other datacenter and no
+   * problem.
+   */
   private static List<Metric> of(WanStatus status, Wan wan) {
     boolean known = wan.freshness().isCurrent();
     List<RemoteDatacenter> remotes = wan.datacenters();
