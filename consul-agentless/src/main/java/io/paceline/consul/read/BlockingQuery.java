@@ -229,7 +229,11 @@ final class BlockingQuery {
       index = ConsulIndex.START; // the index is useless at another server, or at a restored one
     }
     needsConfirmation = false;
-    return backoff.nextNanos();
+    long delayNanos = backoff.nextNanos();
+    // The probes cannot tell when a token is valid again, and a denial costs a server little.
+    return e.kind() == Kind.DENIED
+        ? Math.min(delayNanos, ServerMonitor.interval(maxStale).toNanos())
+        : delayNanos;
   }
 
   /**

@@ -229,6 +229,16 @@ final class BlockingQueryTest {
     assertThat(freshness().reason()).isEqualTo("Consul may have lost data");
   }
 
+  /** A cluster that has lost its data denies every token until the operator has restored it. */
+  @Test
+  void denied_read_is_repeated_as_often_as_a_probe_however_long_the_outage_was() {
+    for (int i = 0; i < 20; i++) {
+      web.onFailure(broken());
+      long delayNanos = web.onFailure(new ConsulException(Kind.DENIED, "ACL not found"));
+      assertThat(Duration.ofNanos(delayNanos)).isLessThanOrEqualTo(Duration.ofSeconds(10));
+    }
+  }
+
   @Test
   void index_of_one_server_is_never_shown_to_another() throws ConsulException {
     ask(A);
