@@ -23,6 +23,9 @@ final class BlockReceiver {
   /** How late a missed broadcast may be before it is requested. */
   private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** A log that was rejected at a limit keeps its gap, and each request fetches all of it. */
+  private static final long REFUSED_GAP_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final String localName;
   private final Counters<CatalogCounter> counters;
   private final Replicas replicas;
@@ -144,24 +147,23 @@ final class BlockReceiver {
 
   private void detectGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
-    if (sender != null && log != null && log.hasGap()) {
-      if (senderByGap.isEmpty()) {
-        timers.at(nowNanos + GAP_GRACE_NANOS, now -> repairGaps());
-      }
-      senderByGap.put(block.owner(), sender.name());
+    if (sender != null
+        && log != null
+        && log.hasGap()
+        && senderByGap.put(log.owner(), sender.name()) == null) {
+      long graceNanos = refused.contains(log.owner()) ? REFUSED_GAP_GRACE_NANOS : GAP_GRACE_NANOS;
+      String owner = log.owner();
+      timers.at(nowNanos + graceNanos, now -> repairGap(owner));
     }
   }
 
   /** Asks for what is still missing. */
-  private void repairGaps() {
-    for (Map.Entry<String, String> entry : senderByGap.entrySet()) {
-      OwnerLog log = replicas.log(entry.getKey());
-      CatalogPeer sender = peers.capable(entry.getValue());
-      if (log != null && log.hasGap() && sender != null) {
-        antiEntropy.request(sender, log);
-      }
+  private void repairGap(String owner) {
+    OwnerLog log = replicas.log(owner);
+    CatalogPeer sender = peers.capable(requireNonNull(senderByGap.remove(owner)));
+    if (log != null && log.hasGap() && sender != null) {
+      antiEntropy.request(sender, log);
     }
-    senderByGap.clear();
   }
 
   /**

@@ -180,6 +180,24 @@ class CatalogBoundsTest {
   }
 
   @Test
+  void an_oversized_log_is_not_requested_at_each_change_of_its_owner() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.announce(small);
+    node("n1").register(padded("busy", 100));
+    cluster.runFor(SETTLED);
+    registerBig(node("n1"), 10);
+    cluster.runFor(SETTLED);
+    long before = refused(small);
+
+    for (int second = 1; second <= 20; second++) {
+      node("n1").register(padded("busy", 100 - second));
+      cluster.runFor(Duration.ofSeconds(1));
+    }
+    assertThat(refused(small) - before).isBetween(1L, 3L);
+  }
+
+  @Test
   @Promise({"L8", "F5"})
   void only_the_services_of_a_rejected_log_are_stale_while_its_owner_is_up() {
     cluster.startMany(1);
