@@ -19,6 +19,9 @@ import java.util.Map;
  * <p>The path includes Consul if the member reads from it. It includes the link between the
  * datacenters if the answer may have to come from there, which is while no local instance is
  * certain. The link depends on the gateways, and on Consul if they read from it.
+ *
+ * <p>There is one exception. Gossip withdraws a replaced instance at once, but its successor is
+ * shown only when Consul has it. A service without another instance may be unknown in between.
  */
 final class AlwaysAnAnswer implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -56,6 +59,9 @@ final class AlwaysAnAnswer implements Guarantee {
     /** The times in which each instance has been healthy for so long that it must be known. */
     private final List<Span> established = new ArrayList<>();
 
+    /** The times in which a new instance may be on its way to Consul. */
+    private final List<Span> unwritten = new ArrayList<>();
+
     Promise(GroundTruth truth, Key key) {
       datacenter = key.observer().datacenter();
       ofMember.addAll(truth.disruptions(key.observer().host()));
@@ -74,6 +80,12 @@ final class AlwaysAnAnswer implements Guarantee {
           String reason =
               instance + " has been healthy since " + Timeline.time(healthy.fromMillis());
           established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
+          if (truth.readsConsul(instance.owner())) {
+            // The change is recorded when its request has ended, which may be after its effect.
+            long startMillis = healthy.fromMillis() - Bounds.OWNER_MILLIS;
+            long writtenMillis = healthy.fromMillis() + Bounds.CONSUL_WRITE_MILLIS;
+            unwritten.add(new Span(startMillis, writtenMillis, instance, reason));
+          }
         }
       }
       // A member knows which names the other datacenter has, so a cut concerns only those.
@@ -114,9 +126,15 @@ final class AlwaysAnAnswer implements Guarantee {
       Reply.Kind kind = answer.reply().kind();
       if (kind == Reply.Kind.CURRENT || kind == Reply.Kind.DENIED) {
         requireComplete(answer, due, tally);
-      } else if (mustBeCurrent) {
+      } else if (mustBeCurrent && !awaitsOnlyInstance(answer, due)) {
         tally.reject(answer, "the member, the owners and the path have had no outage for 30 s");
       }
+    }
+
+    private boolean awaitsOnlyInstance(Answered answer, List<Span> due) {
+      return answer.reply().kind() == Reply.Kind.UNKNOWN
+          && due.isEmpty()
+          && unwritten.stream().anyMatch(span -> span.covers(answer));
     }
 
     /** Returns the instances that nothing can have kept from the member. */

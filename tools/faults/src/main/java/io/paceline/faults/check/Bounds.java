@@ -26,6 +26,9 @@ public final class Bounds {
   /** Until the owner's own answers show what it knows. */
   static final long OWNER_MILLIS = 2_000;
 
+  /** Until the members that read Consul have a new instance that one of them has written there. */
+  static final long CONSUL_WRITE_MILLIS = 5_000;
+
   /** Until a member has noticed that its host has a new address. */
   static final long NEW_ADDRESS_MILLIS = 10_000;
 

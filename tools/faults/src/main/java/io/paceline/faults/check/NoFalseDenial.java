@@ -8,9 +8,12 @@ import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -18,10 +21,14 @@ import java.util.function.Predicate;
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
  * off or has lost a source must say that it does not know. The one exception is a member that is
  * cut off while it has only one peer left: it takes the loss of its last peer for a crash (rule
- * F4). And a member need not know what began in another datacenter while their link was down (rule
- * X4). An announced restart of the owner does not interrupt the promise, if nothing disturbs it.
+ * F4), and a gateway passes that on to the other datacenter. And a member need not know what began
+ * in another datacenter while their link was down (rule X4). An announced restart of the owner
+ * interrupts the promise only after the grace period, if nothing disturbs it.
  */
 final class NoFalseDenial implements Guarantee {
+  private static final Set<Outage.Kind> PARTS_OF_RESTART =
+      Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
+
   private record Key(Observer observer, String service) {}
 
   @Override
@@ -37,7 +44,7 @@ final class NoFalseDenial implements Guarantee {
     tally
         .answers()
         .filter(answer -> answer.observer().isMember() && statesInstances(answer.reply()))
-        .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(cut, answer)))
+        .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(truth, cut, answer)))
         .forEach(
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
@@ -70,10 +77,18 @@ final class NoFalseDenial implements Guarantee {
     return lost > 0 && peers.size() - lost <= 1;
   }
 
-  private static boolean affects(Outage cut, Answered answer) {
-    return answer.observer().host().equals(cut.host())
-        && answer.untilMillis() >= cut.atMillis()
-        && answer.atMillis() < cut.untilMillis() + Bounds.REJOIN_MILLIS;
+  private static boolean affects(GroundTruth truth, Outage cut, Answered answer) {
+    return answer.untilMillis() >= cut.atMillis()
+        && answer.atMillis() < cut.untilMillis() + Bounds.REJOIN_MILLIS
+        && (answer.observer().host().equals(cut.host()) || mayExport(truth, cut.host(), answer));
+  }
+
+  /** Returns whether the answer may repeat what this gateway believes about one of its peers. */
+  private static boolean mayExport(GroundTruth truth, String host, Answered answer) {
+    return truth.gateways().contains(host)
+        && truth.instances(answer.service()).stream()
+            .filter(instance -> truth.peers(host).contains(instance.owner()))
+            .anyMatch(instance -> !instance.datacenter().equals(answer.observer().datacenter()));
   }
 
   private static void judge(Answered answer, List<Span> promises, AnswerTally tally) {
@@ -123,7 +138,9 @@ final class NoFalseDenial implements Guarantee {
       GroundTruth truth, Instance instance, boolean isRemote) {
     List<Outage> outages =
         truth.disruptions(instance.owner(), Outage.WAN).stream()
-            .filter(outage -> interrupts(truth, outage, isRemote))
+            .filter(outage -> interrupts(outage, isRemote))
+            .flatMap(outage -> afterGrace(truth, outage).stream())
+            .sorted(Comparator.comparingLong(Outage::atMillis))
             .toList();
     List<Span> spans = new ArrayList<>();
     for (Span healthy : truth.spans(instance, Changed.State.HEALTHY)) {
@@ -140,26 +157,37 @@ final class NoFalseDenial implements Guarantee {
     return spans;
   }
 
-  private static boolean interrupts(GroundTruth truth, Outage outage, boolean isRemote) {
+  private static boolean interrupts(Outage outage, boolean isRemote) {
     if (outage.host().equals(Outage.WAN)) {
       return isRemote && outage.kind() == Outage.Kind.UNLINKING;
     }
-    return switch (outage.kind()) {
-      case OVERFULL, OUTNUMBERED -> false;
-      case RESTARTING, DOWN, STARTING ->
-          truth.restartAround(outage).filter(restart -> leavesNoGap(truth, restart)).isEmpty();
-      default -> true;
-    };
+    return outage.kind() != Outage.Kind.OVERFULL && outage.kind() != Outage.Kind.OUTNUMBERED;
   }
 
-  /** The announcement must reach the peers, and the agent must return before they stop waiting. */
-  private static boolean leavesNoGap(GroundTruth truth, Outage restart) {
-    return restart.untilMillis() - restart.atMillis() < Bounds.RESTART_GRACE_MILLIS
-        && truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
-            .noneMatch(
-                other ->
-                    other.atMillis() < restart.untilMillis()
-                        && other.untilMillis() + Bounds.REJOIN_MILLIS > restart.atMillis());
+  /** Returns the part of an outage that the grace period of an announced restart does not cover. */
+  private static Optional<Outage> afterGrace(GroundTruth truth, Outage outage) {
+    long fromMillis =
+        truth
+            .restartAround(outage)
+            .filter(restart -> PARTS_OF_RESTART.contains(outage.kind()))
+            .filter(restart -> isUndisturbed(truth, restart))
+            .map(restart -> restart.atMillis() + Bounds.RESTART_GRACE_MILLIS)
+            .orElse(outage.atMillis());
+    if (fromMillis <= outage.atMillis()) {
+      return Optional.of(outage);
+    }
+    return fromMillis > outage.untilMillis()
+        ? Optional.empty()
+        : Optional.of(new Outage(fromMillis, outage.untilMillis(), outage.host(), outage.kind()));
+  }
+
+  /** The announcement must reach the peers, and they must not forget it. */
+  private static boolean isUndisturbed(GroundTruth truth, Outage restart) {
+    return truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
+        .noneMatch(
+            other ->
+                other.atMillis() < restart.untilMillis()
+                    && other.untilMillis() + Bounds.REJOIN_MILLIS > restart.atMillis());
   }
 
   private static Span span(Instance instance, long fromMillis, long untilMillis) {

@@ -69,6 +69,16 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
+  void a_service_may_be_unknown_while_its_only_instance_is_on_the_way_to_consul() {
+    history.add(new Configured(0, "owner", Configured.Part.READS_CONSUL));
+    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.change(12, HandMadeHistory.WEB, Changed.State.DEAD);
+    history.answers(PEER, UNKNOWN, 11, 13, 15).answers(PEER, STALE, 14);
+
+    assertThat(history.violations(guarantee)).containsExactly(11, 14, 15);
+  }
+
+  @Test
   void a_cut_between_datacenters_does_not_excuse_doubt_about_a_name_that_neither_has() {
     history.outage(10, 90, Outage.WAN, Outage.Kind.CUT_OFF).answers(REMOTE, UNKNOWN, 50);
     history.add(new Answered(60_000, 60_001, REMOTE, "nothing", UNKNOWN));

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
@@ -63,6 +64,18 @@ class NoFalseDenialTest {
     history.outage(50, 60, "peer", Outage.Kind.CUT_OFF).answers(PEER, DENIED, 25, 39, 40, 55);
 
     assertThat(history.violations(guarantee)).containsExactly(40, 55);
+  }
+
+  @Test
+  void only_a_gateway_may_pass_such_a_denial_on_to_the_other_datacenter() {
+    history.add(new Watching(0, OWNER, List.of()));
+    history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
+    history.add(new Configured(0, "peer", Configured.Part.GATEWAY));
+    history.outage(5, 10, "third", Outage.Kind.DOWN).outage(15, 30, "peer", Outage.Kind.CUT_OFF);
+    history.outage(50, 55, "peer", Outage.Kind.DOWN).outage(60, 70, "third", Outage.Kind.CUT_OFF);
+
+    assertThat(history.answers(REMOTE, DENIED, 31, 40, 71).violations(guarantee))
+        .containsExactly(40, 71);
   }
 
   @Test
@@ -130,7 +143,7 @@ class NoFalseDenialTest {
   }
 
   @Test
-  void an_announced_restart_leaves_no_gap_unless_it_outlasts_its_grace() {
+  void an_announced_restart_leaves_no_gap_until_its_grace_has_expired() {
     history
         .outage(10, 30, "owner", Outage.Kind.RESTARTING)
         .outage(11, 28, "owner", Outage.Kind.DOWN);
@@ -138,6 +151,7 @@ class NoFalseDenialTest {
         .outage(50, 80, "owner", Outage.Kind.RESTARTING)
         .outage(51, 78, "owner", Outage.Kind.DOWN);
 
-    assertThat(history.answers(PEER, DENIED, 25, 79).violations(guarantee)).containsExactly(25);
+    assertThat(history.answers(PEER, DENIED, 25, 74, 75, 79).violations(guarantee))
+        .containsExactly(25, 74);
   }
 }
