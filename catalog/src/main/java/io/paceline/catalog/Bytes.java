@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * An immutable sequence of bytes with value equality. It never shows its content in {@link
- * #toString}, since it may carry keys or user payloads. Safe for use by many threads.
+ * #toString}, since it may carry keys or user payloads. Thread-safe.
  */
 public final class Bytes {
   /** The empty sequence. On the wire it stands for both an absent and an empty value. */
@@ -19,7 +19,7 @@ public final class Bytes {
     this.value = value;
   }
 
-  /** Copies the array: later changes to it are not seen. */
+  /** Returns a copy of the array's content. Later changes to the array do not affect it. */
   public static Bytes copyOf(byte[] value) {
     return value.length == 0 ? EMPTY : new Bytes(value.clone());
   }
@@ -29,32 +29,32 @@ public final class Bytes {
     return value.length == 0 ? EMPTY : new Bytes(value);
   }
 
-  /** The UTF-8 form of a text. */
+  /** Returns the UTF-8 encoding of a string. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The number of bytes. */
+  /** Returns the number of bytes. */
   public int size() {
     return value.length;
   }
 
-  /** Whether the size is 0. */
+  /** Returns whether the size is 0. */
   public boolean isEmpty() {
     return value.length == 0;
   }
 
-  /** The unsigned byte at an index, 0 to 255. */
+  /** Returns the unsigned byte at an index, from 0 to 255. */
   public int at(int index) {
     return value[index] & 0xff;
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] toByteArray() {
     return value.clone();
   }
 
-  /** A read-only view, without a copy. */
+  /** Returns a read-only view of the bytes, without copying them. */
   public ByteBuffer asByteBuffer() {
     return ByteBuffer.wrap(value).asReadOnlyBuffer();
   }
@@ -64,7 +64,7 @@ public final class Bytes {
     System.arraycopy(value, 0, target, offset, value.length);
   }
 
-  /** The bytes read as UTF-8; malformed sequences become U+FFFD. */
+  /** Decodes the bytes as UTF-8. Malformed sequences become U+FFFD. */
   public String utf8() {
     return new String(value, StandardCharsets.UTF_8);
   }

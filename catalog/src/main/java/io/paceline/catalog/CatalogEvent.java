@@ -8,7 +8,7 @@ import com.google.auto.value.AutoValue;
  * the full state is delivered again.
  */
 public sealed interface CatalogEvent {
-  /** The service's name, as passed to the watch. */
+  /** Returns the service's name, as passed to the watch. */
   String service();
 
   /** The full state, which replaces any previous state. */
@@ -16,12 +16,12 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Current implements CatalogEvent {
     Current() {}
 
-    /** The event, for implementations of a catalog. */
+    /** Creates the event. This method is meant for implementations of a catalog. */
     public static Current of(String service, ServiceView view) {
       return new AutoValue_CatalogEvent_Current(service, view);
     }
 
-    /** All instances of the service, and their freshness. */
+    /** Returns all instances of the service, and their freshness. */
     public abstract ServiceView view();
   }
 
@@ -29,27 +29,27 @@ public sealed interface CatalogEvent {
   abstract sealed class Change implements CatalogEvent {
     Change() {}
 
-    /** The instance's new state, or its last state if it was deregistered. */
+    /** Returns the instance's new state, or its last state if it was deregistered. */
     public abstract ServiceEntry entry();
   }
 
-  /** A new instance. */
+  /** An instance was registered. */
   @AutoValue
   abstract non-sealed class Registered extends Change {
     Registered() {}
 
-    /** The event, for implementations of a catalog. */
+    /** Creates the event. This method is meant for implementations of a catalog. */
     public static Registered of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Registered(service, entry);
     }
   }
 
-  /** An instance whose record, node or suspicion changed. */
+  /** An instance's record, node or suspicion has changed. */
   @AutoValue
   abstract non-sealed class Updated extends Change {
     Updated() {}
 
-    /** The event, for implementations of a catalog. */
+    /** Creates the event. This method is meant for implementations of a catalog. */
     public static Updated of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Updated(service, entry);
     }
@@ -60,7 +60,7 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Deregistered extends Change {
     Deregistered() {}
 
-    /** The event, for implementations of a catalog. */
+    /** Creates the event. This method is meant for implementations of a catalog. */
     public static Deregistered of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Deregistered(service, entry);
     }

@@ -22,65 +22,75 @@ import java.util.Optional;
  * <p>Only {@link #remotes}, {@link #remote} and {@link #failoverOrder} show linked datacenters.
  */
 public interface CatalogSnapshot {
-  /** Increases with every change of the catalog; 0 is the initial, empty catalog. */
+  /**
+   * Returns the version, which increases with every change. The initial, empty catalog has version
+   * 0.
+   */
   long version();
 
   /**
-   * Whether {@link #services} and {@link #nodes} are current. If they are not, a name that they
-   * lack may still exist.
+   * Returns the freshness of {@link #services} and {@link #nodes}. Unless it is current, a name
+   * that they lack may still exist.
    */
   Freshness freshness();
 
   /**
-   * The freshness of all sources that could have a service, including the failover datacenters.
-   * Only if it is current may a reader say that the service has no instance anywhere.
+   * Returns the combined freshness of all sources that could have a service, including the failover
+   * datacenters. A reader may conclude that the service has no instance anywhere only if this is
+   * current.
    */
   default Freshness freshness(String service) {
     return service(service).freshness();
   }
 
   /**
-   * Whether the catalog is in contact with the sources of the local datacenter, whatever it has
-   * loaded from them. It differs from {@link #freshness()} for Consul's catalog, which loads the
-   * lists only on demand.
+   * Returns the freshness of the catalog's contact with the sources of the local datacenter,
+   * regardless of what it has loaded from them. It differs from {@link #freshness()} for Consul's
+   * catalog, which loads the lists only on demand.
    */
   default Freshness sourceFreshness() {
     return freshness();
   }
 
-  /** The freshness of {@link #node}. A node may be known although the list of nodes is not. */
+  /**
+   * Returns the freshness of {@link #node}. A single node may be known even if the list of nodes is
+   * not.
+   */
   default Freshness nodeFreshness(String name) {
     return freshness();
   }
 
-  /** The view of one service; a view without entries if it is absent or unknown. */
+  /**
+   * Returns the view of one service. The view has no entries if the service is absent or unknown.
+   */
   ServiceView service(String name);
 
-  /** All services with at least one visible instance, ordered by name. */
+  /** Returns all services with at least one visible instance, ordered by name. */
   Collection<ServiceView> services();
 
   /**
-   * The services that {@link #services} lacks although they may have instances, as far as their
-   * names are known; ordered by name. Their views are unknown, even if the catalog is current.
+   * Returns the services that are known by name and may have instances, but are missing from {@link
+   * #services}. They are ordered by name. Their views are unknown, even if the catalog is current.
    */
   default Collection<ServiceView> unknownServices() {
     return List.of();
   }
 
-  /** A visible node by its name. */
+  /** Returns the node with the given name, if it is visible. */
   Optional<NodeEntry> node(String name);
 
-  /** All visible nodes, ordered by name. */
+  /** Returns all visible nodes, ordered by name. */
   Collection<NodeEntry> nodes();
 
-  /** The linked datacenters with what is imported from them, in failover order. */
+  /** Returns the linked datacenters in failover order, each with the services imported from it. */
   default List<RemoteDatacenter> remotes() {
     return List.of();
   }
 
   /**
-   * Whether {@link #remotes} is complete. It is unknown for some seconds after a start, and for as
-   * long as no gateway or join address has responded. A datacenter that it lacks may then exist.
+   * Returns the freshness of the list of {@link #remotes}. It is unknown for some seconds after a
+   * start, and for as long as no gateway or join address has responded. A datacenter that is not in
+   * the list may then still exist.
    */
   default Freshness remotesFreshness() {
     return Freshness.CURRENT;
@@ -88,13 +98,13 @@ public interface CatalogSnapshot {
 
   /**
    * Returns the {@link #remotes} if the service may fail over, and otherwise none. A service that
-   * Consul's ACLs protect may not.
+   * Consul's ACLs protect may not fail over.
    */
   default List<RemoteDatacenter> failoverOrder(String service) {
     return List.of();
   }
 
-  /** A linked datacenter by its name. */
+  /** Returns the linked datacenter with the given name, if there is one. */
   default Optional<RemoteDatacenter> remote(String datacenter) {
     return remotes().stream().filter(one -> Names.equal(one.name(), datacenter)).findFirst();
   }

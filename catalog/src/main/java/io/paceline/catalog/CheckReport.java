@@ -11,10 +11,13 @@ import java.util.Optional;
  */
 @AutoValue
 public abstract class CheckReport {
-  /** Longer outputs are truncated, because each record is replicated to every peer. */
+  /**
+   * The size limit of an output. Longer outputs are truncated, because each record is replicated to
+   * every peer.
+   */
   public static final int OUTPUT_BYTES_MAX = 512;
 
-  /** Precedes the type of a node check; see {@link #isNodeCheck}. */
+  /** The prefix of a node check's type; see {@link #isNodeCheck}. */
   public static final String NODE_TYPE_PREFIX = "node/";
 
   private static final String MAINTENANCE = "maintenance";
@@ -22,9 +25,9 @@ public abstract class CheckReport {
   CheckReport() {}
 
   /**
-   * A builder for the result of a check.
+   * Returns a builder for the result of a check.
    *
-   * @throws IllegalArgumentException if the id is empty
+   * @throws IllegalArgumentException if the ID is empty
    */
   public static Builder builder(String id, HealthStatus status) {
     if (id.isEmpty()) {
@@ -39,47 +42,47 @@ public abstract class CheckReport {
         .output("");
   }
 
-  /** A builder initialized from this check. */
+  /** Returns a builder that is initialized with this check's values. */
   public abstract Builder toBuilder();
 
-  /** The id, unique within the instance. */
+  /** Returns the check's ID, which is unique within the instance. */
   public abstract String id();
 
-  /** The display name. */
+  /** Returns the display name. */
   public abstract String name();
 
-  /** The last result. */
+  /** Returns the last result. */
   public abstract HealthStatus status();
 
-  /** Free text that says how it is checked, for instance {@code ttl} or {@code http}. */
+  /** Returns the type of the check as free text, for example {@code ttl} or {@code http}. */
   public abstract String type();
 
-  /** Free text for operators. */
+  /** Returns the free-form notes for operators. */
   public abstract String notes();
 
-  /** The output of the last run. */
+  /** Returns the output of the last run. */
   public abstract String output();
 
   /**
-   * How an external monitor such as consul-esm should run the check: Consul's {@code Definition},
-   * as JSON. Paceline only stores it.
+   * Returns Consul's {@code Definition} as JSON, which tells an external monitor such as consul-esm
+   * how to run the check. Paceline only stores it.
    */
   public abstract Optional<String> definition();
 
   /**
-   * Whether this is a node check. Gossip replicates only services, so a node check is copied into
-   * each service of its node, with the type prefix {@code node/}.
+   * Returns whether this is a node check. Gossip replicates only services, so a node check is
+   * copied into each service of its node, with the type prefix {@code node/}.
    */
   public boolean isNodeCheck() {
     return type().startsWith(NODE_TYPE_PREFIX);
   }
 
-  /** Whether it marks its service, or its node, as under maintenance. */
+  /** Returns whether this check marks its service, or its node, as being under maintenance. */
   public boolean isMaintenance() {
     return type().equals(MAINTENANCE) || type().equals(NODE_TYPE_PREFIX + MAINTENANCE);
   }
 
-  /** Cuts at a code point, so that the text stays valid UTF-8. */
+  /** Truncates at a code point, so that the text stays valid UTF-8. */
   private static String truncate(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     if (utf8.length <= OUTPUT_BYTES_MAX) {
@@ -92,35 +95,39 @@ public abstract class CheckReport {
     return new String(utf8, 0, end, StandardCharsets.UTF_8);
   }
 
-  /** Without the definition, which may hold secrets. */
+  /** Returns the check as text. The definition is omitted, because it may hold secrets. */
   @Override
   public final String toString() {
     return "CheckReport{id=%s, name=%s, status=%s, type=%s, notes=%s, output=%s}"
         .formatted(id(), name(), status(), type(), notes(), output());
   }
 
-  /** Builds a check. Not thread-safe. */
+  /** A builder for {@link CheckReport}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** The display name; the id by default. */
+    /** Sets the display name. Default: the ID. */
     public abstract Builder name(String value);
 
     /** Replaces the last result. */
     public abstract Builder status(HealthStatus value);
 
-    /** How it is checked; empty by default. */
+    /** Sets the type of the check. Default: empty. */
     public abstract Builder type(String value);
 
-    /** Free text for operators; empty by default. */
+    /** Sets the free-form notes for operators. Default: empty. */
     public abstract Builder notes(String value);
 
-    /** Truncated to {@value CheckReport#OUTPUT_BYTES_MAX} bytes of UTF-8; empty by default. */
+    /**
+     * Sets the output, which is truncated to {@value CheckReport#OUTPUT_BYTES_MAX} bytes of UTF-8.
+     * Default: empty.
+     */
     public abstract Builder output(String value);
 
     /**
-     * See {@link CheckReport#definition}; empty for none, the default. Every member can read it.
+     * Sets the {@link CheckReport#definition}, which every member can read. Default: empty, which
+     * means none.
      */
     public Builder definition(String value) {
       return definition(Arguments.unlessEmpty("definition", value));

@@ -3,14 +3,14 @@ package io.paceline.catalog;
 import java.time.Duration;
 
 /**
- * How much a catalog knows: whether what it shows is current, stale or unknown. Every source of a
- * catalog states it, and every {@link ServiceView} carries it. Only a current catalog can say that
- * a name does not exist.
+ * Tells whether the data that a catalog shows is current, stale or unknown. Every source of a
+ * catalog reports its freshness, and every {@link ServiceView} carries one. Only a current catalog
+ * can say that a name does not exist.
  *
  * <p>Instances are immutable values. Only Paceline implements this interface.
  */
 public interface Freshness {
-  /** The source is in contact, and all that it has is shown. */
+  /** The freshness of data whose source is reachable, and is shown completely. */
   Freshness CURRENT =
       new Freshness() {
         @Override
@@ -44,13 +44,16 @@ public interface Freshness {
         }
       };
 
-  /** The three states, the best first. */
+  /** The three states, from best to worst. */
   enum State {
-    /** Changes arrive. What is not shown does not exist. */
+    /** Changes are arriving, so an instance that is not shown does not exist. */
     CURRENT,
     /** The data was current once, but some or all changes no longer arrive. */
     STALE,
-    /** The data was never complete, or is no longer kept. What is shown may be only a part. */
+    /**
+     * The data was never complete, or is no longer kept. The instances that are shown may be only
+     * some of them.
+     */
     UNKNOWN
   }
 
@@ -65,8 +68,8 @@ public interface Freshness {
   String reason();
 
   /**
-   * Returns whether the data is stale only because the changes of some members are missing. Those
-   * of the others still arrive, so what is shown does not expire with its age.
+   * Returns whether the data is stale only because the changes of some members are missing. The
+   * other members' changes still arrive, so partial data does not expire as it ages.
    */
   boolean isPartial();
 
@@ -94,8 +97,8 @@ public interface Freshness {
   Duration ageAt(long nowNanos);
 
   /**
-   * Returns the freshness of an answer that needs two sources, which is the worse state. Of two
-   * stale sources, it is the one that is not partial, or else the older one.
+   * Returns the freshness of a result that depends on two sources, which is the worse of the two.
+   * If both are stale, it is the one that is not partial, or else the older one.
    */
   Freshness and(Freshness other);
 }

@@ -4,27 +4,27 @@ import java.util.Locale;
 
 /** The health of a check, an instance or a node, as in Consul; declared from best to worst. */
 public enum HealthStatus {
-  /** Healthy. */
+  /** The subject is healthy. */
   PASSING,
-  /** Usable, with its warning weight. */
+  /** The subject is usable, and an instance gets its warning weight. */
   WARNING,
-  /** Unhealthy; should receive no traffic. */
+  /** The subject is unhealthy, and should receive no traffic. */
   CRITICAL;
 
-  /** The worse of the two. */
+  /** Returns the worse of this status and the given one. */
   public HealthStatus worse(HealthStatus other) {
     return compareTo(other) >= 0 ? this : other;
   }
 
-  /** Consul's spelling, for instance {@code passing}. */
+  /** Returns the status as Consul spells it, for example {@code passing}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads Consul's spelling, in any letter case.
+   * Parses a status as Consul spells it, ignoring case.
    *
-   * @throws IllegalArgumentException if the text is none of the three
+   * @throws IllegalArgumentException if the text is not one of the three statuses
    */
   public static HealthStatus parse(String text) {
     for (HealthStatus status : values()) {

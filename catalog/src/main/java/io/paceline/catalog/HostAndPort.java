@@ -35,7 +35,7 @@ public abstract class HostAndPort {
   HostAndPort() {}
 
   /**
-   * A host, without brackets, and a port. The host is not validated.
+   * Creates an address from a host, without brackets, and a port. The host is not validated.
    *
    * @throws IllegalArgumentException unless the port is 0 to 65535
    */
@@ -44,10 +44,11 @@ public abstract class HostAndPort {
   }
 
   /**
-   * Reads the address of a peer or server to connect to. A port alone stands for {@code localhost}.
+   * Parses the address of a peer or server to connect to. A port alone stands for {@code
+   * localhost}.
    *
    * @param defaultPort the port if none is written
-   * @throws IllegalArgumentException naming the text and what is wrong with it
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static HostAndPort parse(String text, int defaultPort) {
     HostAndPort parsed = split(text, defaultPort);
@@ -62,12 +63,12 @@ public abstract class HostAndPort {
   }
 
   /**
-   * Reads an address of this host to listen on. In place of the host there may be a block of
-   * addresses, {@code 10.0.0.0/8} or {@code [fd00::/8]:7946}. A port alone stands for all addresses
-   * of this host; {@link #host} is empty then. Port 0 stands for any free port.
+   * Parses an address of this host to listen on. A CIDR block may take the place of the host, as in
+   * {@code 10.0.0.0/8} or {@code [fd00::/8]:7946}. A port alone stands for all addresses of this
+   * host; {@link #host} is empty then. Port 0 stands for any free port.
    *
    * @param defaultPort the port if none is written
-   * @throws IllegalArgumentException naming the text and what is wrong with it
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static HostAndPort parseLocal(String text, int defaultPort) {
     HostAndPort parsed = split(text, defaultPort);
@@ -144,18 +145,18 @@ public abstract class HostAndPort {
     return new IllegalArgumentException("address \"" + text + "\" cannot be used: " + what);
   }
 
-  /** A name or an IP address, without brackets; see also {@link #parseLocal}. */
+  /** Returns the host name or IP address, without brackets. See also {@link #parseLocal}. */
   public abstract String host();
 
-  /** The port, 0 to 65535. */
+  /** Returns the port, from 0 to 65535. */
   public abstract int port();
 
-  /** Whether the host is an IP address, so that there is no name to resolve. */
+  /** Returns whether the host is an IP address, so that there is no name to resolve. */
   public boolean isIpAddress() {
     return host().indexOf(':') >= 0 || IPV4.matcher(host()).matches();
   }
 
-  /** {@code db-1:7946} or {@code [2001:db8::1]:7946}. */
+  /** Returns the address in a form such as {@code db-1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
   public final String toString() {
     return (host().indexOf(':') < 0 ? host() : "[" + host() + "]") + ":" + port();

@@ -3,7 +3,10 @@ package io.paceline.catalog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 
-/** A server could not bind its address. The message says which server, why, and what to do. */
+/**
+ * Thrown if a server cannot bind its address. The message names the server and the cause, and
+ * suggests a remedy.
+ */
 public final class ListenException extends BindException {
   private static final long serialVersionUID = 1L;
   private static final int UNPRIVILEGED_PORT_MIN = 1024;
@@ -26,7 +29,7 @@ public final class ListenException extends BindException {
 
   private final Protocol protocol;
 
-  /** Explains the {@code cause} with which the bind of a resolved address failed. */
+  /** Creates an exception that explains why binding a resolved address has failed. */
   public ListenException(
       Protocol protocol, Transport transport, InetSocketAddress address, Throwable cause) {
     super(
@@ -45,7 +48,7 @@ public final class ListenException extends BindException {
     initCause(cause);
   }
 
-  /** The protocol of the server that could not listen. */
+  /** Returns the protocol of the server that could not listen. */
   public Protocol protocol() {
     return protocol;
   }
@@ -54,7 +57,10 @@ public final class ListenException extends BindException {
     return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
   }
 
-  /** The JDK exposes errno only as the system's text for it. */
+  /**
+   * Explains a failure by its message, because the JDK exposes errno only as the system's text for
+   * it.
+   */
   private static String explanation(Throwable cause, int port) {
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     if (reason.contains("in use")) {

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The node that instances live on: a member of the gossip cluster, or a node of Consul's catalog.
+ * The node that instances run on: a member of the gossip cluster, or a node of Consul's catalog.
  */
 @AutoValue
 public abstract class NodeEntry {
 
   NodeEntry() {}
 
-  /** A builder for a node at an IP address or host name. */
+  /** Returns a builder for a node with the given IP address or host name. */
   public static Builder builder(String name, String address, String datacenter) {
     return new AutoValue_NodeEntry.Builder()
         .name(name)
@@ -27,42 +27,47 @@ public abstract class NodeEntry {
         .crashed(false);
   }
 
-  /** A builder initialized from this node. */
+  /** Returns a builder that is initialized with this node's values. */
   public abstract Builder toBuilder();
 
-  /** The name, unique in its datacenter. */
+  /** Returns the node's name, which is unique in its datacenter. */
   public abstract String name();
 
-  /** Consul's node ID, a UUID. A member has none: its name identifies it. */
+  /**
+   * Returns Consul's node ID, which is a UUID. A member has none, because its name identifies it.
+   */
   public abstract Optional<String> id();
 
-  /** The IP address or host name. */
+  /** Returns the IP address or host name. */
   public abstract String address();
 
-  /** The datacenter; for a member, its {@code dc} tag. */
+  /** Returns the node's datacenter. For a member, this is its {@code dc} tag. */
   public abstract String datacenter();
 
-  /** Key-value metadata; for a member, its tags. */
+  /** Returns the node's metadata. For a member, these are its tags. */
   public abstract Map<String, String> meta();
 
-  /** Consul's tagged addresses, for instance {@code wan}. */
+  /** Returns consul's tagged addresses, for example {@code wan}. */
   public abstract Map<String, String> taggedAddresses();
 
-  /** The checks of an external node. The checks of other nodes are only in their instances. */
+  /**
+   * Returns the checks of an external node. The checks of other nodes appear only in their
+   * instances.
+   */
   public abstract List<CheckReport> checks();
 
   /**
-   * Whether it is a member with evidence of a crash, which is not declared dead yet. Its instances
-   * are omitted, and their services are stale.
+   * Returns whether the node is a member that seems to have crashed, but has not been declared dead
+   * yet. Its instances are omitted, and their services are stale.
    */
   public abstract boolean crashed();
 
-  /** Builds a node. Not thread-safe. */
+  /** A builder for {@link NodeEntry}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** Consul's node ID; empty for none, the default. */
+    /** Sets Consul's node ID. Default: empty, which means none. */
     public Builder id(String value) {
       return id(Arguments.unlessEmpty("id", value));
     }
@@ -70,16 +75,16 @@ public abstract class NodeEntry {
     /** Replaces the IP address or host name. */
     public abstract Builder address(String value);
 
-    /** Key-value metadata; none by default. */
+    /** Sets the metadata. Default: none. */
     public abstract Builder meta(Map<String, String> value);
 
-    /** Further addresses by tag; none by default. */
+    /** Sets the additional addresses, by tag. Default: none. */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
-    /** See {@link NodeEntry#crashed()}; false by default. */
+    /** Sets {@link NodeEntry#crashed()}. Default: false. */
     public abstract Builder crashed(boolean value);
 
-    /** The checks that a catalog shows for an external node; none by default. */
+    /** Sets the checks that a catalog shows for an external node. Default: none. */
     public abstract Builder checks(List<CheckReport> value);
 
     /** Builds the immutable node, with copies of the maps and the list. */

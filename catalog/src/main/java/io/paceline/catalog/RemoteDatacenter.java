@@ -3,44 +3,50 @@ package io.paceline.catalog;
 import java.time.Duration;
 import java.util.List;
 
-/** A linked datacenter at one moment, as the local member sees it. Immutable. */
+/** An immutable snapshot of a linked datacenter, as the local member sees it. */
 public interface RemoteDatacenter {
-  /** Its name, in lower case. */
+  /** Returns the datacenter's name, in lower case. */
   String name();
 
   /**
-   * The services that the local member imports from it, in any health, and their nodes. A service
-   * that it may have is unknown until it is imported. The lists are unknown unless all are.
+   * Returns the services that the local member imports from this datacenter, in any health, and
+   * their nodes. A service that the datacenter may have is unknown until it is imported. The lists
+   * of services and nodes are unknown unless all services are imported.
    */
   CatalogSnapshot catalog();
 
   /**
-   * Whether its changes arrive. A datacenter that is cut off is stale. After the stale time it is
-   * unknown, and its catalog has no instances.
+   * Returns the freshness of the datacenter, which is current while its changes arrive. A
+   * datacenter that is cut off is stale. After the stale time it is unknown, and its catalog has no
+   * instances.
    */
   Freshness freshness();
 
   /**
-   * Whether it exported a service at the last contact; true if that is not known. A datacenter that
-   * is cut off makes only these names unknown in {@link CatalogSnapshot#freshness(String)}.
+   * Returns whether the datacenter exported a service at the last contact, or true if that is not
+   * known. A datacenter that is cut off makes only these names unknown in {@link
+   * CatalogSnapshot#freshness(String)}.
    */
   boolean mayHave(String service);
 
   /**
-   * Whether lookups may fail over to it: false if a failover order is configured and does not list
-   * it. It can still be read by its name.
+   * Returns whether lookups may fail over to this datacenter. They may not if a failover order is
+   * configured and does not list it. It can still be read by its name.
    */
   boolean allowsFailover();
 
-  /** The measured round trip between the gateways, summed over the path. */
+  /** Returns the measured round trip between the gateways, summed over the path. */
   Duration roundTrip();
 
-  /** The number of its alive members. */
+  /** Returns the number of the datacenter's alive members. */
   int members();
 
-  /** The names of its gateways. */
+  /** Returns the names of the datacenter's gateways. */
   List<String> gateways();
 
-  /** The datacenters in between, the nearest first; empty if the link is direct. */
+  /**
+   * Returns the datacenters on the path to this one, the nearest first. The list is empty if the
+   * link is direct.
+   */
   List<String> via();
 }

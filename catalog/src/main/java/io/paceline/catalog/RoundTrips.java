@@ -6,21 +6,23 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Estimates of the round trip from the caller to nodes, for instance by network coordinates. Must
- * be thread-safe if its user is shared between threads.
+ * Estimates the round trip from the caller to each node, for example from network coordinates. An
+ * implementation must be thread-safe if the object that uses it is shared between threads.
  */
 @FunctionalInterface
 public interface RoundTrips {
-  /** Has no estimate for any node. */
+  /** An instance that has no estimate for any node. */
   RoundTrips UNKNOWN = node -> Double.NaN;
 
-  /** The round trip to this node in seconds; {@link Double#NaN} if unknown. */
+  /**
+   * Returns the round trip to the given node in seconds, or {@link Double#NaN} if it is unknown.
+   */
   double seconds(String node);
 
   /**
-   * Orders by ascending round trip with unknown nodes last, like Consul's {@code near}. Use the
-   * comparator for one sort only: it caches each estimate, because estimates may change during the
-   * sort.
+   * Returns a comparator that orders by ascending round trip with unknown nodes last, like Consul's
+   * {@code near}. Use the comparator for one sort only: it caches each estimate, because estimates
+   * may change during the sort.
    */
   default Comparator<ServiceEntry> nearestFirst() {
     return nearestFirst(entry -> entry.node().name());

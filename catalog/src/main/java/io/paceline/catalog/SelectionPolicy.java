@@ -9,24 +9,30 @@ import java.util.OptionalInt;
 @AutoValue
 public abstract class SelectionPolicy {
 
-  /** Considers health, suspicion, weight, drain and warm-up, but not locality. */
+  /**
+   * The default policy. It considers health, suspicion, weight, drain and warm-up, but not
+   * locality.
+   */
   public static final SelectionPolicy DEFAULT = builder().build();
 
   /**
    * Defines which instances are near. They receive all traffic while enough of them are eligible.
    */
   public enum Locality {
-    /** All instances. */
+    /** All instances are near. */
     ANYWHERE,
-    /** Instances in the caller's zone, or all instances if that zone is unknown. */
+    /** The instances in the caller's zone are near. If that zone is unknown, all instances are. */
     SAME_ZONE,
-    /** Instances whose estimated round trip is within the policy's tolerance of the shortest. */
+    /**
+     * The near instances are those whose estimated round trip is within the policy's tolerance of
+     * the shortest.
+     */
     SHORTEST_ROUND_TRIP
   }
 
   SelectionPolicy() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the default settings. */
   public static Builder builder() {
     return new AutoValue_SelectionPolicy.Builder()
         .worstHealth(HealthStatus.WARNING)
@@ -36,7 +42,7 @@ public abstract class SelectionPolicy {
         .spillBelowPercent(70);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
   /** See {@link Builder#worstHealth}. */
@@ -57,49 +63,49 @@ public abstract class SelectionPolicy {
   /** See {@link Builder#subsetMax}. */
   public abstract OptionalInt subsetMax();
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@link SelectionPolicy}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * Excludes instances in worse health; passing or warning. Default: warning; such instances use
-     * their warning weight.
+     * Sets the worst health that an eligible instance may have, which is passing or warning.
+     * Default: warning. An instance with a warning uses its warning weight.
      */
     public abstract Builder worstHealth(HealthStatus value);
 
     /**
-     * Whether to exclude instances whose owner is suspected by two members, provided they are less
-     * than half of the service. Default: yes.
+     * Sets whether to exclude instances whose owner is suspected by two members, provided they are
+     * less than half of the service. Default: true.
      */
     public abstract Builder suspectsEjected(boolean value);
 
-    /** Which instances are near. Default: anywhere. */
+    /** Sets which instances count as near. Default: {@link Locality#ANYWHERE}. */
     public abstract Builder locality(Locality value);
 
     /**
-     * How far a round trip may exceed the shortest and still count as near, zero or more. A higher
-     * value spreads the load but raises the median latency. Default: 5 ms.
+     * Sets by how much a round trip may exceed the shortest and still count as near. It must not be
+     * negative. A higher value spreads the load but raises the median latency. Default: 5 ms.
      */
     public abstract Builder roundTripTolerance(Duration value);
 
     /**
-     * The percentage of the near weight that must be eligible for all work to stay near, 0 to 100.
-     * Below it, work spills over proportionally: half of it at 35 % with a threshold of 70. A
-     * higher value relieves a degraded zone sooner; with 0, work spills over only if no near
-     * instance is eligible. Default: 70.
+     * Sets the percentage of the near instances' weight that must be eligible for all work to stay
+     * near, from 0 to 100. Below this threshold, work spills over proportionally. For example, with
+     * a threshold of 70, half of the work spills over at 35 %. A higher value relieves a degraded
+     * zone sooner; with 0, work spills over only if no near instance is eligible. Default: 70.
      */
     public abstract Builder spillBelowPercent(int value);
 
     /**
-     * The limit of near instances, and of far instances, that each caller uses, at least 1. They
-     * are chosen by rendezvous hash of its name. It bounds the connections between many callers and
-     * many instances. Default: no limit.
+     * Limits how many near instances, and how many far ones, each caller uses. The limit must be at
+     * least 1. The subset is chosen by a rendezvous hash of the caller's name. This bounds the
+     * number of connections between many callers and many instances. Default: no limit.
      */
     public abstract Builder subsetMax(int value);
 
     /**
-     * An immutable copy of the settings.
+     * Builds the policy.
      *
      * @throws IllegalArgumentException if a value is invalid
      */

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
  * service only while it is watched or regularly looked up. So a first lookup may be {@linkplain
  * ServiceView#isUnknown unknown}, and {@link #load} waits for the answer.
  *
- * <p>Every method is safe for use by many threads, and none blocks. Only Paceline implements this
- * interface: its servers and choosers reject any other implementation.
+ * <p>Every method is thread-safe, and none blocks. Only Paceline implements this interface: its
+ * servers and choosers reject any other implementation.
  */
 public interface ServiceCatalog {
   /**
@@ -30,8 +30,9 @@ public interface ServiceCatalog {
    * takes no lock and allocates nothing.
    *
    * <p>The instances are those of one datacenter: the local one while it has a passing instance,
-   * and otherwise the nearest linked one that has. If none has, instances with a warning count,
-   * then stale ones, then draining ones.
+   * and otherwise the nearest linked one that has one. If no datacenter has a passing instance, the
+   * same rule is applied to instances with a warning, then to stale ones, and then to draining
+   * ones.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -39,8 +40,8 @@ public interface ServiceCatalog {
 
   /**
    * Returns the instances of a service that pass a filter; see {@link ServiceFilter}. Only those
-   * count when the datacenter is chosen. The view is absent if no instance passes the filter, and
-   * unknown if one might.
+   * instances count when the datacenter is chosen. The view is absent if no instance passes the
+   * filter, and unknown if one might.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -51,8 +52,8 @@ public interface ServiceCatalog {
    * the first catalog after a start, or the response of Consul or of a linked datacenter. The
    * service may still be unknown afterwards.
    *
-   * @return completes when this catalog shows the answer, or after one second. It is already
-   *     complete if no answer is expected, and it never fails
+   * @return a future that completes when this catalog shows the answer, or after one second. It is
+   *     already complete if no answer is expected, and it never fails
    * @throws IllegalStateException if the catalog is closed
    */
   CompletableFuture<Void> load(String service);
@@ -72,8 +73,9 @@ public interface ServiceCatalog {
   Subscription watch(String service, ServiceListener listener);
 
   /**
-   * Returns the present state of the whole catalog, and requests nothing. A service of Consul or of
-   * a linked datacenter is unknown in it unless another call has requested that service.
+   * Returns the current state of the whole catalog, without requesting any service. A service of
+   * Consul or of a linked datacenter is unknown in it unless another call has requested that
+   * service.
    */
   CatalogSnapshot snapshot();
 

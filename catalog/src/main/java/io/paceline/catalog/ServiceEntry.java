@@ -10,36 +10,44 @@ public abstract class ServiceEntry {
 
   ServiceEntry() {}
 
-  /** An instance on its node, for implementations of a catalog. Fills in a missing node name. */
+  /**
+   * Creates an entry, and fills in the instance's node name if it is missing. This method is meant
+   * for implementations of a catalog.
+   */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
     ServiceInstance placed =
         instance.node().isPresent() ? instance : instance.toBuilder().node(node.name()).build();
     return new AutoValue_ServiceEntry(placed, node, suspicion, false);
   }
 
-  /** An entry whose owner is not suspected. */
+  /** Creates an entry whose owner is not suspected. */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node) {
     return of(instance, node, Suspicion.NONE);
   }
 
-  /** The instance, as its owner describes it. */
+  /** Returns the instance, as its owner describes it. */
   public abstract ServiceInstance instance();
 
-  /** The node that the instance runs on. */
+  /** Returns the node that the instance runs on. */
   public abstract NodeEntry node();
 
-  /** How strongly the owner is currently suspected. */
+  /** Returns how strongly the owner is currently suspected. */
   public abstract Suspicion suspicion();
 
-  /** Whether the owner is suspected. */
+  /** Returns whether the owner is suspected. */
   public boolean suspect() {
     return suspicion() != Suspicion.NONE;
   }
 
-  /** Whether this is the last known state of an instance in a stale {@link RemoteDatacenter}. */
+  /**
+   * Returns whether this is the last known state of an instance in a stale {@link
+   * RemoteDatacenter}.
+   */
   public abstract boolean isStale();
 
-  /** The same entry, marked stale, for implementations of a catalog. */
+  /**
+   * Returns a copy that is marked as stale. This method is meant for implementations of a catalog.
+   */
   public ServiceEntry asStale() {
     return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }
@@ -55,16 +63,16 @@ public abstract class ServiceEntry {
   }
 
   /**
-   * The address and the port, for a socket. If the address is a host name, this blocks to resolve
-   * it, and the result is unresolved if that fails.
+   * Returns the address and the port as a socket address. If the address is a host name, this
+   * method blocks to resolve it, and the result is unresolved if that fails.
    */
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(address(), port());
   }
 
   /**
-   * The instance's root, such as {@code http://10.0.0.5:8080/} or {@code http://[fd00::5]:8080/}.
-   * Add a path with {@link URI#resolve(String)}.
+   * Returns the instance's root URI, such as {@code http://10.0.0.5:8080/} or {@code
+   * http://[fd00::5]:8080/}. Add a path with {@link URI#resolve(String)}.
    *
    * @throws IllegalArgumentException if the scheme or the address cannot be part of a URI
    */

@@ -1,12 +1,12 @@
 package io.paceline.catalog;
 
-/** A running watch, listener or handler. Safe for use by many threads. */
+/** A running watch, listener or handler. Thread-safe. */
 public interface Subscription extends AutoCloseable {
   /** Stops the delivery of events. Idempotent; does not wait for a call that is in progress. */
   @Override
   void close();
 
-  /** A subscription that closes this one and then the other. */
+  /** Returns a subscription that closes this one and then the other. */
   default Subscription and(Subscription other) {
     return () -> {
       close();

@@ -1,10 +1,12 @@
 package io.paceline.catalog;
 
-/** How strongly the owner of an instance is suspected; declared from best to worst. */
+/**
+ * How strongly the owner of an instance is suspected of having failed; declared from best to worst.
+ */
 public enum Suspicion {
-  /** Not suspected. */
+  /** The owner is not suspected. */
   NONE,
-  /** Suspected by one member, which may itself be the faulty one. */
+  /** One member suspects the owner. That member may itself be the faulty one. */
   SUSPECTED,
   /** A second member has independently confirmed the suspicion. */
   CONFIRMED

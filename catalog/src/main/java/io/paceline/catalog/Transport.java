@@ -9,7 +9,7 @@ public enum Transport {
   /** {@code _udp}. */
   UDP;
 
-  /** The label of RFC 6763 section 7 without its underscore: {@code tcp} or {@code udp}. */
+  /** Returns the label of RFC 6763 section 7 without its underscore: {@code tcp} or {@code udp}. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -15,7 +15,7 @@ public abstract class Weights {
   Weights() {}
 
   /**
-   * The weights for the two usable states.
+   * Creates the weights for the two usable states.
    *
    * @throws IllegalArgumentException unless both are 0 to 65535
    */
@@ -24,9 +24,9 @@ public abstract class Weights {
         Arguments.uint16("passing weight", passing), Arguments.uint16("warning weight", warning));
   }
 
-  /** The weight while all checks pass. */
+  /** Returns the weight while all checks pass. */
   public abstract int passing();
 
-  /** The weight while the worst check is a warning. */
+  /** Returns the weight while the worst check is a warning. */
   public abstract int warning();
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A persistent map from names to values: a change makes a new map that shares all but a few small
  * arrays with the old one. Names are compared without regard to ASCII letter case. Immutable, so
- * safe for use by many threads.
+ * thread-safe.
  *
  * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
  * says which of them exist, and only those take space. At 10,000 names a lookup passes three levels

@@ -39,7 +39,7 @@ public final class Multiset<E extends Comparable<E>> {
     return size;
   }
 
-  /** Whether an element occurs at least once. */
+  /** Returns whether an element occurs at least once. */
   public boolean contains(E element) {
     return counts.get(element) != null;
   }

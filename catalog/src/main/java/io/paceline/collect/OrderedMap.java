@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable map in insertion order. The order of {@link Map#copyOf} differs between JVM runs,
  * and an unmodifiable view would need a defensive copy at each use. Copying this map returns the
- * same object, so thousands of members can share their tags. Safe for use by many threads.
+ * same object, so thousands of members can share their tags. Thread-safe.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Map.of());

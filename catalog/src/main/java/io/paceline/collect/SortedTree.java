@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A persistent sorted map: a change makes a new map that shares all but a few small arrays with the
  * old one. Lookups by key or by position and changes take O(log n), and an entry takes about 12
- * bytes. Immutable, so safe for use by many threads.
+ * bytes. Immutable, so thread-safe.
  *
  * <p>It is a B+ tree whose nodes know their size. Removal does not merge sparse nodes: a node is
  * removed with its last key. The height stays logarithmic in the number of insertions [1].

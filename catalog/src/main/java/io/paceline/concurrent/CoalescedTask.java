@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  * never concurrently: wake-ups that come while it waits or runs are coalesced into one more run. So
  * a slow executor costs one queued task.
  *
- * <p>If the executor rejects the task or throws, the next wake-up submits it again. Safe for use by
- * many threads.
+ * <p>If the executor rejects the task or throws, the next wake-up submits it again. Thread-safe.
  */
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);

@@ -114,7 +114,7 @@ public final class OwnedThreads implements ThreadFactory {
     }
   }
 
-  /** Whether the caller runs on one of these threads. */
+  /** Returns whether the caller runs on one of these threads. */
   public synchronized boolean ownsCurrentThread() {
     return threads.contains(Thread.currentThread());
   }

@@ -18,7 +18,7 @@ public final class Unloading {
 
   private Unloading() {}
 
-  /** Whether Paceline's classes could ever be unloaded. */
+  /** Returns whether Paceline's classes could ever be unloaded. */
   public static boolean isPossible() {
     return Unloading.class.getClassLoader() != ClassLoader.getSystemClassLoader();
   }

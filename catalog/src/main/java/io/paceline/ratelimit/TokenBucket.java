@@ -45,7 +45,7 @@ public final class TokenBucket {
     return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * SECOND_NANOS / perSecond);
   }
 
-  /** Whether work may begin whose cost is known only afterwards; see {@link #charge}. */
+  /** Returns whether work may begin whose cost is known only afterwards; see {@link #charge}. */
   public boolean hasCredit(long nowNanos) {
     refill(nowNanos);
     return tokens > 0;

@@ -13,8 +13,8 @@ public final class DisplayText {
   private DisplayText() {}
 
   /**
-   * Whether a character is safe: not a control, format or surrogate character, nor a line or
-   * paragraph separator.
+   * Returns whether a character is safe: not a control, format or surrogate character, nor a line
+   * or paragraph separator.
    */
   public static boolean isSafe(int codePoint) {
     return switch (Character.getType(codePoint)) {

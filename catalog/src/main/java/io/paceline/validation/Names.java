@@ -26,14 +26,16 @@ public final class Names {
   private Names() {}
 
   /**
-   * Whether this can name a service, an instance, a node or a datacenter: 1 to 255 bytes of UTF-8
-   * without control characters.
+   * Returns whether this can name a service, an instance, a node or a datacenter: 1 to 255 bytes of
+   * UTF-8 without control characters.
    */
   public static boolean isValid(String name) {
     return hasValidLength(name) && hasValidCharacters(name);
   }
 
-  /** Whether this can name a member: it is valid, and has no invisible characters either. */
+  /**
+   * Returns whether this can name a member: it is valid, and has no invisible characters either.
+   */
   public static boolean isValidMember(String name) {
     return hasValidLength(name) && name.codePoints().allMatch(DisplayText::isSafe);
   }
@@ -59,12 +61,15 @@ public final class Names {
     return name;
   }
 
-  /** Whether two names are equal. Does not allocate. */
+  /** Returns whether two names are equal. Does not allocate. */
   public static boolean equal(String one, String other) {
     return one.length() == other.length() && compare(one, other, one.length()) == 0;
   }
 
-  /** Whether a name equals the pattern, or begins with what precedes the pattern's final star. */
+  /**
+   * Returns whether a name equals the pattern, or begins with what precedes the pattern's final
+   * star.
+   */
   public static boolean matches(String pattern, String name) {
     int prefix = pattern.length() - 1;
     return pattern.endsWith("*")

@@ -33,7 +33,7 @@ public final class RequiredLibraries {
     return new RequiredLibraries(user);
   }
 
-  /** Whether a class and its supertypes can be loaded. */
+  /** Returns whether a class and its supertypes can be loaded. */
   public static boolean isPresent(Supplier<Class<?>> type) {
     try {
       Class<?> unused = type.get();

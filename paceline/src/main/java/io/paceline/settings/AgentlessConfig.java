@@ -21,7 +21,7 @@ public record AgentlessConfig(
     boolean register,
     Duration sessionTtl) {
 
-  /** Whether the member's catalog has Consul's services. A gateway then exports them. */
+  /** Returns whether the member's catalog has Consul's services. A gateway then exports them. */
   public boolean showsConsul() {
     return source != ServiceSource.GOSSIP;
   }

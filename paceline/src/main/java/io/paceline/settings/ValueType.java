@@ -88,7 +88,7 @@ public record ValueType<T>(
     return new ValueType<>(Shape.PAIRS, label, separator, texts -> map(texts, parser));
   }
 
-  /** Whether a value may have several texts. */
+  /** Returns whether a value may have several texts. */
   public boolean isRepeatable() {
     return shape == Shape.LIST || shape == Shape.PAIRS;
   }

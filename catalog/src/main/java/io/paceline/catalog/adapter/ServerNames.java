@@ -4,7 +4,7 @@ import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 
-/** The server name of a TLS handshake (SNI). By itself, the JDK sends only a name with a dot. */
+/** The server name of a TLS handshake (SNI). By default, the JDK sends only a name with a dot. */
 public final class ServerNames {
   private ServerNames() {}
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One {@link ServiceChooser} for each name, for a client that is asked for services by name and
  * should keep their instances while the catalog does not know them. It remembers only names that
- * have instances, and of those the 4,096 that were used last. Safe for use by many threads.
+ * have instances, and of those the 4,096 that were used last. Thread-safe.
  */
 public final class ServiceChoosers {
   private static final int NAMES_MAX = 4_096;
@@ -28,12 +28,15 @@ public final class ServiceChoosers {
   private final Map<String, ServiceChooser> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
-  /** The factory builds the chooser of a name that is not remembered. */
+  /** Creates an empty cache. The factory builds the chooser for a name that is not in it. */
   public ServiceChoosers(Function<String, ServiceChooser> factory) {
     this.factory = requireNonNull(factory, "factory");
   }
 
-  /** A name's chooser. Ask again for each call: only the remembered one has the ejections. */
+  /**
+   * Returns the chooser for a name. Call this for each request, because only the cached chooser
+   * knows the ejections.
+   */
   public ServiceChooser chooser(String name) {
     ServiceChooser remembered = get(name);
     ServiceChooser chooser = remembered == null ? factory.apply(name) : remembered;
@@ -85,7 +88,9 @@ public final class ServiceChoosers {
     known.remove(name);
   }
 
-  /** Concurrent first calls all get the chooser of the first. */
+  /**
+   * Caches a chooser and returns the cached one, so that concurrent first calls share a chooser.
+   */
   private synchronized ServiceChooser remember(String name, ServiceChooser chooser) {
     ServiceChooser first = known.computeIfAbsent(name, unused -> chooser);
     if (known.size() > NAMES_MAX) {

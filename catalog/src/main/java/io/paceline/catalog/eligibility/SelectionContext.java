@@ -50,8 +50,8 @@ public abstract class SelectionContext {
     public abstract Builder now(Instant value);
 
     /**
-     * Identifies the caller, for instance by its node's name. It determines the caller's subset of
-     * a large service. Default, or if empty: anonymous.
+     * Identifies the caller, for example by its node's name. It determines the caller's subset of a
+     * large service. Default, or if empty: anonymous.
      */
     public Builder caller(String value) {
       return caller(Arguments.unlessEmpty("caller", value));

@@ -38,7 +38,7 @@ public final class Selector {
   /** How long a selection by round trips is valid: the lifetime of an estimate. */
   private static final long ROUND_TRIPS_MILLIS = 1_000;
 
-  /** Coarse, since each step makes a new selection. */
+  /** The number of steps in a warm-up. It is small, because each step causes a new selection. */
   static final int WARM_UP_STEPS = 20;
 
   private final SelectionPolicy policy;
@@ -267,7 +267,10 @@ public final class Selector {
     return Math.max(0, (int) (elapsed * WARM_UP_STEPS / warmUp)) + 1;
   }
 
-  /** The epoch millisecond of the next step; {@link Long#MAX_VALUE} if the instance is warm. */
+  /**
+   * Returns the time of the next step in epoch milliseconds, or {@link Long#MAX_VALUE} if the
+   * instance is warm.
+   */
   private long nextWarmUpStep(ServiceInstance instance) {
     int steps = warmUpSteps(instance);
     if (steps == WARM_UP_STEPS) {

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
- * so safe for use by many threads.
+ * so thread-safe.
  */
 public final class Shares {
   /** No instances. */
@@ -24,7 +24,9 @@ public final class Shares {
   private final long validUntilEpochMillis;
 
   /**
-   * @param weights above zero, one for each entry
+   * Creates the shares.
+   *
+   * @param weights one positive weight for each entry
    * @param near how many of the first entries are near
    */
   Shares(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
@@ -63,7 +65,7 @@ public final class Shares {
     return entries.size();
   }
 
-  /** Whether no instance is eligible. */
+  /** Returns whether no instance is eligible. */
   public boolean isEmpty() {
     return entries.isEmpty();
   }
@@ -106,7 +108,7 @@ public final class Shares {
     return tickets.stream().limit(max).map(Ticket::entry).toList();
   }
 
-  /** All have the same share. */
+  /** Returns whether all instances have the same share. */
   public boolean isUniform() {
     return uniform;
   }

@@ -16,7 +16,10 @@ import java.util.function.BiPredicate;
  * service share one timer. Thread-safe.
  */
 final class AnswerWaits {
-  /** DNS clients choose the names. Beyond this many, a query is answered at once, as unknown. */
+  /**
+   * The limit on waits, because DNS clients choose the names. Beyond it, a query is answered at
+   * once, as unknown.
+   */
   static final int MAX_WAITS = 32_768;
 
   private record Key(String service, Scope scope) {}
@@ -34,7 +37,10 @@ final class AnswerWaits {
     this.maxWait = maxWait;
   }
 
-  /** Returns a future of the caller's own: cancelling it or blocking it affects no other caller. */
+  /**
+   * Returns a separate future for each caller, so that cancelling or blocking it affects no other
+   * caller.
+   */
   CompletableFuture<Void> await(String service, Scope scope) {
     if (waits.size() >= MAX_WAITS) {
       return Futures.DONE;

@@ -213,7 +213,10 @@ final class CatalogWatches {
       task.call(() -> listener.onEvent(event));
     }
 
-    /** Each lookup of a service without usable instances may return a new view. */
+    /**
+     * Compares two views by content where necessary, because each lookup of a service without
+     * usable instances may return a new view.
+     */
     private static boolean differs(ServiceView a, ServiceView b) {
       boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());
       return !sameEntries || !a.freshness().equals(b.freshness());

@@ -27,7 +27,7 @@ final class LinkedSnapshots {
   private final CatalogSource source;
   private final RemoteCatalogs remotes;
 
-  /** Null as long as the snapshots are the source's own. */
+  /** The last combined snapshot, or null as long as the source's own snapshots are returned. */
   private final AtomicReference<@Nullable Snapshot> latest = new AtomicReference<>();
 
   LinkedSnapshots(CatalogSource source, RemoteCatalogs remotes) {

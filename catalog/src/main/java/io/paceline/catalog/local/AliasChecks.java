@@ -119,7 +119,10 @@ final class AliasChecks {
     return alias.node().isEmpty() || Names.equal(alias.node(), nodeName);
   }
 
-  /** Without the alias check itself, which would keep itself critical. */
+  /**
+   * Returns the target's local checks, without the alias check itself, which would keep itself
+   * critical.
+   */
   private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
     ServiceTable services = local.get().services();
     if (!id.isEmpty() && services.get(id) == null) {

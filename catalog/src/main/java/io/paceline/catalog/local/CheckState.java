@@ -19,9 +19,7 @@ final class CheckState {
   /** Results in a row that are better (negative) or worse (positive) than the status. */
   private int run;
 
-  /**
-   * @param last the initial result
-   */
+  /** Creates the state with the given initial result. */
   CheckState(HealthCheck check, CheckReport last) {
     this.check = check;
     this.status = last.status();

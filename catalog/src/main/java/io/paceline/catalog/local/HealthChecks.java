@@ -183,7 +183,7 @@ final class HealthChecks {
   }
 
   /**
-   * The service reports to one of its TTL checks.
+   * Applies a result that the service reports to one of its TTL checks.
    *
    * @throws IllegalArgumentException if there is no such check
    */

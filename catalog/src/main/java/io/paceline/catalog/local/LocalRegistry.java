@@ -69,7 +69,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** Results that arrive within this time are stored together. */
   private static final Duration STORE_DELAY = Duration.ofMillis(100);
 
-  /** However many reports arrive, they cost at most one write in this time. */
+  /** The minimum time between two writes of renewed deadlines, however many reports arrive. */
   private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
   private static final Duration STORE_RETRY = Duration.ofSeconds(5);
@@ -110,12 +110,12 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   // Confined to the timer's thread.
 
-  /** There is one write at a time. Changes that arrive meanwhile share the next one. */
+  /** The changes that wait for the next write. There is one write at a time, and they share it. */
   private final Deque<Call<?>> waiting = new ArrayDeque<>();
 
   private boolean writing;
 
-  /** Lower for a while after a batch that broke a limit. */
+  /** The size limit of a batch. It is lowered for a while after a batch has broken a limit. */
   private int batchChangesMax = BATCH_CHANGES_MAX;
 
   /** Completes when readers see everything published so far; never fails. */
@@ -123,7 +123,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   private final Map<String, CheckTimer.Pending> deferredOutputs = new HashMap<>();
 
-  /** Results were published that are not stored. */
+  /** Whether results have been published but not stored yet. */
   private boolean resultsUnstored;
 
   /** A write of renewed deadlines is scheduled. */
@@ -329,8 +329,8 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   /**
-   * The batch is stored: makes it the state, with the results that arrived meanwhile, and publishes
-   * it.
+   * Commits a stored batch: makes it the current state, together with the results that arrived
+   * meanwhile, and publishes it.
    */
   private void commit(Batch batch, Reservation reservation) {
     storeFailureLogged = false;
@@ -355,7 +355,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
   }
 
-  /** The batch has no room, or could not be stored. */
+  /** Handles a batch that does not fit or could not be stored. */
   private void reject(Batch batch, Throwable cause) {
     boolean noRoom = cause instanceof IllegalArgumentException;
     int size = batch.calls.size();
@@ -597,7 +597,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
             });
   }
 
-  /** The registry's threads have ended when it returns. Idempotent. */
+  /** Closes the registry. Its threads have ended when this method returns. Idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {

@@ -66,8 +66,8 @@ record LocalService(
   }
 
   /**
-   * Whether a registration under this service's ID continues it. Any other one starts from an empty
-   * record, so that a former owner of the ID leaves nothing behind.
+   * Returns whether a registration under this service's ID continues it. Any other one starts from
+   * an empty record, so that a former owner of the ID leaves nothing behind.
    */
   boolean isContinuedBy(Origin from, ServiceInstance described) {
     return origin.equals(from) && Names.equal(instance.service(), described.service());
@@ -86,7 +86,7 @@ record LocalService(
     return new LocalService(key, origin, instance, checks, token, restored, value);
   }
 
-  /** Whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
+  /** Returns whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
   boolean isRestartingAs(ServiceInstance described) {
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
   }

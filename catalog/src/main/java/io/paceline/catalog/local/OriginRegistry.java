@@ -49,7 +49,7 @@ public record OriginRegistry(ServiceRegistry registry, Origin.Kind kind) {
     return registry.service(id);
   }
 
-  /** Whether the origin with this name has registered the service. */
+  /** Returns whether the origin with this name has registered the service. */
   public boolean owns(String name, RegisteredService service) {
     return ((LocalService) service).origin().equals(new Origin(kind, name));
   }

@@ -49,7 +49,7 @@ final class RegistryLog {
     }
   }
 
-  /** Consul accepts such a name too, with a warning. */
+  /** Warns if a name is not a DNS label. Consul also accepts such a name with a warning. */
   private static void warnIfNoLabel(String service) {
     if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
       LOG.warn(

@@ -19,15 +19,15 @@ public interface RegistryOwner {
   ServiceCatalog catalog();
 
   /**
-   * Checks an instance that a change registers or updates, by itself.
+   * Validates a single instance that a change registers or updates.
    *
    * @throws IllegalArgumentException naming the rule; the change fails with it
    */
   default void validate(ServiceInstance instance) {}
 
   /**
-   * Sets room aside for changes, all or none. No reader sees them yet. The registry publishes or
-   * releases each reservation before it makes the next.
+   * Reserves room for all of the changes, or for none. No reader sees them yet. The registry
+   * publishes or releases each reservation before it makes the next.
    *
    * @return fails with {@link IllegalArgumentException} naming the limit, unless the call throws it
    */

@@ -67,8 +67,8 @@ record RegistryState(
   }
 
   /**
-   * Whether the origin, the description, the token or the checks of a service are not the same in
-   * the other state.
+   * Returns whether the origin, the description, the token or the checks of a service are not the
+   * same in the other state.
    */
   boolean differs(RegistryState other, String id) {
     LocalService ours = services.get(id);
@@ -128,7 +128,10 @@ record RegistryState(
     return shown.build();
   }
 
-  /** The health of this node says nothing about such an instance. */
+  /**
+   * Returns whether an instance runs on another host, so that this node's health says nothing about
+   * it.
+   */
   private static boolean runsElsewhere(ServiceInstance instance) {
     return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
   }

@@ -83,7 +83,7 @@ final class RunningCheck {
   /** The run whose result is awaited; null if there is none. */
   private @Nullable Future<CheckResult> awaited;
 
-  /** Whether a run has not ended. A callback may go on after its timeout. */
+  /** Whether a run is still in progress. A callback may continue after its timeout. */
   private boolean busy;
 
   /** Null until an initially failing check has an output, which peers need immediately. */
@@ -92,14 +92,15 @@ final class RunningCheck {
   /** When the watched connection was lost; empty once the check is no longer critical. */
   private OptionalLong lostAtNanos = OptionalLong.empty();
 
-  /** The connection was lost during a run, whose response may be older than that. */
+  /**
+   * Whether another run is needed, because the connection was lost during a run whose response may
+   * predate the loss.
+   */
   private boolean runDue;
 
   private boolean stopped;
 
-  /**
-   * @param last the initial result
-   */
+  /** Creates a check that is not started yet, with {@code last} as its initial result. */
   RunningCheck(
       HealthCheck check,
       CheckReport last,
@@ -265,7 +266,10 @@ final class RunningCheck {
     }
   }
 
-  /** The target's process has probably ended. */
+  /**
+   * Handles the loss of the watched connection, which means that the target's process has probably
+   * ended.
+   */
   private void onLost() {
     lostAtNanos = OptionalLong.of(timer.nanoTime());
     if (busy) {
@@ -281,8 +285,9 @@ final class RunningCheck {
   }
 
   /**
-   * A process that has ended is probably restarting. It must not stay out for a whole interval, in
-   * which a deployment stops the next one. Waiting adds an eighth to its downtime at most.
+   * Returns the delay until the next run. A process that has ended is probably restarting. It must
+   * not stay critical for a whole interval, during which a deployment may stop the next one. So the
+   * delay adds at most an eighth to its downtime.
    */
   private long delayNanos() {
     if (lostAtNanos.isEmpty()) {
@@ -346,7 +351,7 @@ final class RunningCheck {
       boolean unreachable =
           run instanceof CompletableFuture<?> probe && probe.isCompletedExceptionally();
       if (unreachable && lostAtNanos.isPresent()) {
-        set(resultOf(run)); // thresholds tolerate a bad moment, but this process is gone
+        set(resultOf(run)); // thresholds tolerate a brief failure, but this process is gone
       }
       onResult(resultOf(run));
     }

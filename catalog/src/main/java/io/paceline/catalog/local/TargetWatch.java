@@ -35,7 +35,7 @@ final class TargetWatch {
     this.onLost = onLost;
   }
 
-  /** A run of the check has not failed. */
+  /** Records that a run of the check has succeeded. */
   void onResponded() {
     if (runsToSkip > 0) {
       runsToSkip--;
@@ -47,8 +47,8 @@ final class TargetWatch {
   }
 
   /**
-   * A run has failed, or the check has stopped. The held connection may be what blocks the server,
-   * and the next server at that address may be another program.
+   * Releases the connection, because a run has failed or the check has stopped. The held connection
+   * may be what blocks the server, and the next server at that address may be another program.
    */
   void release() {
     if (held != null) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * One timer thread, and a worker for each callback that is running. A check runs one callback at a
  * time, so the checks limit the workers. All threads are daemons and end when they are idle for a
- * while. Safe for use by many threads.
+ * while. Thread-safe.
  */
 final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;

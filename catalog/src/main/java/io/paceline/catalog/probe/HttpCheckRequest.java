@@ -78,7 +78,7 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     return uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1);
   }
 
-  /** Whether the scheme is {@code https}. */
+  /** Returns whether the scheme is {@code https}. */
   public boolean isHttps() {
     return uri.getScheme().equalsIgnoreCase("https");
   }

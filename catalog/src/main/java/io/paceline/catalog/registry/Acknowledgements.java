@@ -5,46 +5,49 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The outcome of {@link ServiceRegistry#acknowledged}: which receivers have the local changes. */
+/**
+ * The outcome of {@link ServiceRegistry#acknowledged}: which receivers have confirmed the local
+ * changes.
+ */
 @AutoValue
 public abstract class Acknowledgements {
   /** How long a registry waits for acknowledgements. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
-  /** There was no receiver, or nothing to acknowledge. */
+  /** The outcome if there was no receiver, or nothing to acknowledge. */
   public static final Acknowledgements NONE = of(0, List.of());
 
   private static final int NAMES_SHOWN = 5;
 
   Acknowledgements() {}
 
-  /** An outcome with these values. */
+  /** Creates an outcome with the given values. */
   public static Acknowledgements of(int received, List<String> missing) {
     return new AutoValue_Acknowledgements(received, List.copyOf(missing));
   }
 
-  /** How many receivers have acknowledged. Consul's servers count as one. */
+  /** Returns how many receivers have acknowledged. Consul's servers count as one. */
   public abstract int received();
 
   /**
-   * The receivers that did not acknowledge in time: the names of members, or a description such as
-   * "Consul's servers". Their clients may not see the changes yet.
+   * Returns the receivers that did not acknowledge in time: the names of members, or a description
+   * such as "Consul's servers". Their clients may not see the changes yet.
    */
   public abstract List<String> missing();
 
-  /** Whether no receiver is missing. */
+  /** Returns whether no receiver is missing. */
   public final boolean isComplete() {
     return missing().isEmpty();
   }
 
-  /** The receivers of both outcomes. */
+  /** Returns the combination of this outcome and the given one. */
   public final Acknowledgements and(Acknowledgements other) {
     return of(
         received() + other.received(),
         Stream.concat(missing().stream(), other.missing().stream()).toList());
   }
 
-  /** For a log line, such as "acknowledged by 4 of 5, not by web-2". */
+  /** Returns a text for a log line, such as "acknowledged by 4 of 5, not by web-2". */
   @Override
   public final String toString() {
     int absent = missing().size();

@@ -12,31 +12,31 @@ public abstract class CheckResult {
 
   CheckResult() {}
 
-  /** A result with this status and {@link #output()}. */
+  /** Returns a result with the given status and {@link #output()}. */
   public static CheckResult of(HealthStatus status, String output) {
     return new AutoValue_CheckResult(status, output);
   }
 
-  /** The status. */
+  /** Returns the status. */
   public abstract HealthStatus status();
 
   /**
-   * Human-readable text. It is truncated to 512 bytes and replicated to every peer, so it must not
-   * contain secrets.
+   * Returns the output, a text for people to read. It is truncated to 512 bytes and replicated to
+   * every peer, so it must not contain secrets.
    */
   public abstract String output();
 
-  /** A passing result with this output. */
+  /** Returns a passing result with the given output. */
   public static CheckResult passing(String output) {
     return of(HealthStatus.PASSING, output);
   }
 
-  /** A warning result: the service works but needs attention. */
+  /** Returns a warning result, which means that the service works but needs attention. */
   public static CheckResult warning(String output) {
     return of(HealthStatus.WARNING, output);
   }
 
-  /** A critical result: the service does not work. */
+  /** Returns a critical result, which means that the service does not work. */
   public static CheckResult critical(String output) {
     return of(HealthStatus.CRITICAL, output);
   }

@@ -30,8 +30,8 @@ import java.util.concurrent.Callable;
  * }</pre>
  *
  * <p>A check begins critical and stays so until its first run, at a random moment within the first
- * interval; {@link Builder#initially} changes that. It is also critical if it has had no result for
- * two intervals, its timeout and 5 s, for instance because the process was paused.
+ * interval; {@link Builder#initially} changes that. It also turns critical if no result arrives
+ * within two intervals plus its timeout plus 5 s, for example because the process was paused.
  */
 @AutoValue
 public abstract class HealthCheck {
@@ -45,37 +45,40 @@ public abstract class HealthCheck {
   HealthCheck() {}
 
   /**
-   * A TTL check: the service must call {@link ServiceRegistry#report} at least this often, or the
-   * check becomes critical.
+   * Returns a builder for a TTL check. The service must call {@link ServiceRegistry#report} at
+   * least this often, or the check turns critical.
    */
   public static Builder ttl(Duration ttl) {
     return builder("ttl", new CheckSource.Ttl()).interval(ttl);
   }
 
   /**
-   * An HTTP or HTTPS GET, using the JVM's trust store. 2xx passes, 429 is a warning, and any other
-   * status is critical. See {@link Builder#request}, {@link Builder#followRedirects} and {@link
-   * Builder#tls}.
+   * Returns a builder for a check that sends an HTTP or HTTPS GET request, using the JVM's trust
+   * store. Status 2xx passes, 429 is a warning, and any other status is critical. See {@link
+   * Builder#request}, {@link Builder#followRedirects} and {@link Builder#tls}.
    */
   public static Builder http(String url) {
     return http(url, Map.of());
   }
 
-  /** A GET with these headers, for instance a token; they are not gossiped. */
+  /**
+   * Returns a builder for an HTTP check with the given headers, such as a token. The headers are
+   * not gossiped.
+   */
   public static Builder http(String url, Map<String, String> headers) {
     HttpCheckRequest request =
         new HttpCheckRequest("GET", HttpCheckRequest.parse(url), headers, "");
     return builder("http", new Probe.Http(request, Probe.Tls.VERIFIED, false));
   }
 
-  /** Passes if a connection is accepted. */
+  /** Returns a builder for a check that passes if a TCP connection is accepted. */
   public static Builder tcp(String host, int port) {
     return builder("tcp", new Probe.Tcp(Probe.target(host, port), null));
   }
 
   /**
-   * {@code grpc.health.v1.Health/Check}, in the clear unless {@link Builder#tls} is set; SERVING
-   * passes.
+   * Returns a builder for a check that calls {@code grpc.health.v1.Health/Check}, and passes on
+   * SERVING. It is unencrypted unless {@link Builder#tls} is set.
    *
    * @param service the gRPC service to check; empty for the server as a whole
    */
@@ -83,18 +86,25 @@ public abstract class HealthCheck {
     return builder("grpc", new Probe.Grpc(Probe.target(host, port), service, null));
   }
 
-  /** Sends a datagram; critical only if the host rejects it by ICMP. */
+  /**
+   * Returns a builder for a check that sends a datagram. It is critical only if the host rejects
+   * the datagram with an ICMP error.
+   */
   public static Builder udp(String host, int port) {
     return builder("udp", new Probe.Udp(Probe.target(host, port)));
   }
 
-  /** Passes if an HTTP/2 ping is acknowledged; in the clear unless {@link Builder#tls} is set. */
+  /**
+   * Returns a builder for a check that passes if an HTTP/2 ping is acknowledged. It is unencrypted
+   * unless {@link Builder#tls} is set.
+   */
   public static Builder h2ping(String host, int port) {
     return builder("h2ping", new Probe.H2Ping(Probe.target(host, port), null));
   }
 
   /**
-   * Mirrors the health of another instance, and is critical while the catalog does not show it.
+   * Returns a builder for a check that mirrors the health of another instance. It is critical while
+   * the catalog does not show that instance.
    *
    * @param node the instance's node; empty for the local one
    * @param serviceId the instance's id; empty for the health of the node as a whole
@@ -107,9 +117,9 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Runs a callback in this process. An exception is critical, with its message as the output. The
-   * callback has a thread to itself while it runs. It is interrupted after the timeout, and is not
-   * called again until it returns.
+   * Returns a builder for a check that runs a callback in this process. An exception makes the
+   * check critical, with the exception's message as the output. The callback has a thread to itself
+   * while it runs. It is interrupted after the timeout, and is not called again until it returns.
    */
   public static Builder callback(Callable<CheckResult> callback) {
     return builder("callback", new CheckSource.Callback()).callback(callback);
@@ -132,28 +142,31 @@ public abstract class HealthCheck {
         .initially(HealthStatus.CRITICAL);
   }
 
-  /** The code that a callback check runs; absent for the other types. */
+  /** Returns the code that a callback check runs, or empty for the other types. */
   public abstract Optional<Callable<CheckResult>> callback();
 
-  /** A builder with these settings. */
+  /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** The id, as passed to {@code report}. */
+  /** Returns the check's ID, which is also passed to {@code report}. */
   public abstract String id();
 
-  /** The name of the method that made it, such as {@code ttl} or {@code http}. */
+  /**
+   * Returns the type, which is the name of the method that created the check, such as {@code ttl}
+   * or {@code http}.
+   */
   public abstract String type();
 
-  /** The display name. */
+  /** Returns the display name. */
   public abstract String name();
 
-  /** Free-form notes for operators. */
+  /** Returns the free-form notes for operators. */
   public abstract String notes();
 
-  /** The time between runs, or the TTL of a TTL check. */
+  /** Returns the time between runs, or the TTL of a TTL check. */
   public abstract Duration interval();
 
-  /** The timeout of one run. */
+  /** Returns the timeout of one run. */
   public abstract Duration timeout();
 
   /** See {@link Builder#jitterPercent}. */
@@ -172,8 +185,9 @@ public abstract class HealthCheck {
   public abstract int failuresBeforeCritical();
 
   /**
-   * The definition from which {@link #of} recreates this check, for instance after a restart. It
-   * may contain secrets, such as HTTP headers. Absent for a callback, which cannot be stored.
+   * Returns the definition from which {@link #of} recreates this check, for example after a
+   * restart. It may contain secrets, such as HTTP headers. It is absent for a callback, which
+   * cannot be stored.
    */
   public Optional<Map<String, String>> definition() {
     if (callback().isPresent()) {
@@ -198,9 +212,9 @@ public abstract class HealthCheck {
   }
 
   /**
-   * The check that a definition describes. Unknown keys are ignored.
+   * Recreates the check that a definition describes. Unknown keys are ignored.
    *
-   * @throws IllegalArgumentException if it does not come from {@link #definition}
+   * @throws IllegalArgumentException if the definition does not come from {@link #definition}
    */
   public static HealthCheck of(Map<String, String> definition) {
     try {
@@ -238,7 +252,7 @@ public abstract class HealthCheck {
   /** See {@link Builder#deregisterAfter}. */
   public abstract Optional<Duration> deregisterAfter();
 
-  /** Whether this is a TTL check. */
+  /** Returns whether this is a TTL check. */
   public boolean isTtl() {
     return source() instanceof CheckSource.Ttl;
   }
@@ -255,21 +269,23 @@ public abstract class HealthCheck {
         value >= 1 && value <= THRESHOLD_MAX, "check threshold", value, "be 1 to " + THRESHOLD_MAX);
   }
 
-  /** Without addresses or headers, which may hold secrets. */
+  /**
+   * Returns the check as text. Addresses and headers are omitted, because they may hold secrets.
+   */
   @Override
   public final String toString() {
     return type() + " check \"" + id() + "\" every " + interval();
   }
 
   /**
-   * Collects the settings. A setter that does not apply to the type of the check throws {@link
-   * IllegalArgumentException}. Not thread-safe.
+   * A builder for {@link HealthCheck}. A setter that does not apply to the type of the check throws
+   * {@link IllegalArgumentException}. Not thread-safe.
    */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** The method and the body, which may be empty, of an HTTP check. */
+    /** Sets the method and the body of an HTTP check. The body may be empty. */
     public Builder request(String method, String body) {
       Probe.Http http = httpProbe();
       HttpCheckRequest request =
@@ -278,8 +294,8 @@ public abstract class HealthCheck {
     }
 
     /**
-     * Whether an HTTP check follows redirects, to addresses that checks may reach; not by default.
-     * Its headers go only to the scheme, host and port of its URL.
+     * Sets whether an HTTP check follows redirects, as far as checks may reach their addresses. Its
+     * headers are sent only to the scheme, host and port of its own URL. Default: false.
      */
     public Builder followRedirects(boolean value) {
       Probe.Http http = httpProbe();
@@ -291,56 +307,64 @@ public abstract class HealthCheck {
       return source(source().withTls(requireNonNull(value, "tls").settings()));
     }
 
-    /** Unique within the instance; by default the type, such as {@code http}. */
+    /**
+     * Sets the ID, which must be unique within the instance. Default: the type, such as {@code
+     * http}.
+     */
     public abstract Builder id(String value);
 
-    /** A display name. */
+    /** Sets the display name. */
     public abstract Builder name(String value);
 
-    /** Free-form notes for operators. */
+    /** Sets the free-form notes for operators. */
     public abstract Builder notes(String value);
 
-    /** The time between runs; 10 s by default. Runs never overlap. */
+    /** Sets the time between runs, which never overlap. Default: 10 s. */
     public abstract Builder interval(Duration value);
 
-    /** A run that takes longer is critical; 2 s by default. */
+    /** Sets the timeout of one run. A run that takes longer is critical. Default: 2 s. */
     public abstract Builder timeout(Duration value);
 
     /**
-     * The random variation of the interval in percent, 0 to 50; 10 by default. It keeps many checks
-     * from running at the same moment.
+     * Sets the random variation of the interval, from 0 to 50 percent. It keeps many checks from
+     * running at the same moment. Default: 10.
      */
     public abstract Builder jitterPercent(int value);
 
     /**
-     * Whether to hold an idle connection to the target while the check passes. If it is closed and
-     * the target no longer responds, the check is critical at once, regardless of the interval and
-     * of {@link #failuresBeforeCritical}. On by default for HTTP, gRPC and H2PING; an HTTP server
-     * is watched only if it keeps connections alive and serves a second one meanwhile. Turn it on
-     * for a TCP check only if an idle client does not block the server.
+     * Sets whether to hold an idle connection to the target while the check passes. If it is closed
+     * and the target no longer responds, the check is critical at once, regardless of the interval
+     * and of {@link #failuresBeforeCritical}. It is on by default for HTTP, gRPC and H2PING; an
+     * HTTP server is watched only if it keeps connections alive and serves a second one meanwhile.
+     * Turn it on for a TCP check only if an idle client does not block the server.
      */
     public abstract Builder watchConnection(boolean value);
 
-    /** The number of consecutive better results needed to improve the status; 1 by default. */
+    /** Sets how many consecutive better results it takes to improve the status. Default: 1. */
     public abstract Builder successesBeforePassing(int value);
 
     /**
-     * The number of consecutive worse results needed to worsen the status; 1 by default. A higher
-     * value tolerates isolated failures, but each increment delays detection by one interval.
+     * Sets how many consecutive worse results it takes to worsen the status. A higher value
+     * tolerates isolated failures, but each increment delays detection by one interval. Default: 1.
      */
     public abstract Builder failuresBeforeCritical(int value);
 
-    /** Failures in a row before a passing check warns, if it is not critical by then. */
+    /**
+     * Sets after how many consecutive failures a passing check turns to warning, unless it is
+     * critical by then.
+     */
     public abstract Builder failuresBeforeWarning(int value);
 
-    /** The status before the first run; critical by default. */
+    /** Sets the status before the first run. Default: critical. */
     public abstract Builder initially(HealthStatus value);
 
-    /** Deregisters the service when this check has been critical for so long; never by default. */
+    /**
+     * Deregisters the service once this check has been critical for the given time. Default: never.
+     */
     public abstract Builder deregisterAfter(Duration value);
 
     /**
-     * The check; later changes to this builder do not affect it.
+     * Builds the check. Later changes to this builder do not affect it.
      *
      * @throws IllegalArgumentException if a value is out of its range
      */
@@ -402,9 +426,11 @@ public abstract class HealthCheck {
     }
 
     /**
-     * A copy that asks for this name (SNI, RFC 6066 section 3) and expects it in the certificate.
+     * Returns a copy that requests the given server name (SNI, RFC 6066 section 3) and expects it
+     * in the certificate.
      *
-     * @param value empty, the default, for the host that the check connects to
+     * @param value the name, or an empty string (the default) for the host that the check connects
+     *     to
      * @throws IllegalArgumentException if it is neither a host name nor an IP address
      */
     public Tls serverName(String value) {

@@ -2,32 +2,32 @@ package io.paceline.catalog.registry;
 
 import com.google.auto.value.AutoValue;
 
-/** A check that runs here. */
+/** A health check that runs in this process. */
 @AutoValue
 public abstract class RegisteredCheck {
 
   RegisteredCheck() {}
 
-  /** A check of this service. */
+  /** Creates a check that belongs to the given service. */
   public static RegisteredCheck of(String serviceId, HealthCheck check) {
     return new AutoValue_RegisteredCheck(serviceId, check);
   }
 
   /**
-   * The service that it belongs to; {@link RegisteredService#NODE} for a check of the node as a
-   * whole, which counts for each of its services.
+   * Returns the ID of the service that the check belongs to. It is {@link RegisteredService#NODE}
+   * for a check of the whole node, which counts for each of its services.
    */
   public abstract String serviceId();
 
-  /** Its definition. */
+  /** Returns the check's definition. */
   public abstract HealthCheck check();
 
-  /** Its id within the service. */
+  /** Returns the check's ID within its service. */
   public String id() {
     return check().id();
   }
 
-  /** Whether it belongs to the node instead of a service. */
+  /** Returns whether the check belongs to the node instead of a service. */
   public boolean isOfNode() {
     return serviceId().equals(RegisteredService.NODE);
   }

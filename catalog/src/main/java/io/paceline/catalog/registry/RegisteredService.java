@@ -9,7 +9,7 @@ import java.util.Optional;
  * represented as a service under {@link #NODE}: it has checks but is not published. Immutable.
  */
 public interface RegisteredService {
-  /** Stands for the node where the id of a service is expected. */
+  /** The ID that stands for the node wherever the ID of a service is expected. */
   String NODE = "";
 
   /** The limit of local checks per service; their results must fit in its record. */
@@ -18,15 +18,17 @@ public interface RegisteredService {
   /** The limit of local node checks; each is copied into every service. */
   int NODE_CHECKS_MAX = 24;
 
-  /** The service's id, or {@link #NODE}. */
+  /** Returns the service's id, or {@link #NODE}. */
   String key();
 
-  /** The instance with the last result of each check, except for node checks. */
+  /** Returns the instance with the last result of each check, except for node checks. */
   ServiceInstance instance();
 
-  /** The checks that run locally. */
+  /** Returns the checks that run locally. */
   List<HealthCheck> checks();
 
-  /** Its own token for Consul; see {@link RegistryDraft#setToken}. */
+  /**
+   * Returns the service's own token for Consul, if it has one; see {@link RegistryDraft#setToken}.
+   */
   Optional<ServiceToken> token();
 }

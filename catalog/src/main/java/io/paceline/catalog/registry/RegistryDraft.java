@@ -13,10 +13,10 @@ import java.util.function.UnaryOperator;
 public interface RegistryDraft {
   // Reading.
 
-  /** All services in the order of their first registration, without the node. */
+  /** Returns all services in the order of their first registration, without the node. */
   List<RegisteredService> services();
 
-  /** A service by its id, or the node. */
+  /** Returns the service with the given ID, or the node for {@link RegisteredService#NODE}. */
   Optional<RegisteredService> service(String id);
 
   /**
@@ -35,8 +35,8 @@ public interface RegistryDraft {
   void register(ServiceInstance instance, List<HealthCheck> checks);
 
   /**
-   * Sets the token with which a service is written to Consul, updated and removed there, instead of
-   * the member's. Registering the service again drops it.
+   * Sets the ACL token that is used instead of the member's to write, update and remove a service
+   * in Consul. Registering the service again drops the token.
    */
   void setToken(String id, ServiceToken token);
 
@@ -63,7 +63,7 @@ public interface RegistryDraft {
 
   /**
    * Begins maintenance: the service, or all services of the node, are critical until {@link
-   * #endMaintenance}, also those that are registered later.
+   * #endMaintenance}, including those that are registered later.
    *
    * @param reason shown to operators; empty for none
    */

@@ -19,11 +19,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Registers and changes the services of this process and their checks. Safe for use by many
- * threads.
+ * Registers and changes the services of this process and their checks. Thread-safe.
  *
- * <p>A wrong argument throws {@link NullPointerException} or {@link IllegalArgumentException} at
- * the call.
+ * <p>A method with an invalid argument throws {@link NullPointerException} or {@link
+ * IllegalArgumentException} immediately.
  *
  * <p>A change is validated, stored if there is a data directory, and then published. Its future
  * fails with {@link IllegalArgumentException} if it names an unknown service, or breaks a limit or
@@ -38,20 +37,21 @@ import java.util.function.UnaryOperator;
  */
 public interface ServiceRegistry {
   /**
-   * The services in the order of their first registration, with the newest output of each check.
+   * Returns the services in the order of their first registration, with the newest output of each
+   * check.
    */
   List<ServiceInstance> registrations();
 
-  /** A service by its id. */
+  /** Returns the service with the given ID, if it is registered. */
   Optional<RegisteredService> service(String id);
 
   /**
-   * The local checks by id; the same object until a check is added or removed. If several checks
-   * share an id, the first is returned.
+   * Returns the local checks by ID. The map is the same object until a check is added or removed.
+   * If several checks share an ID, it contains the first.
    */
   Map<String, RegisteredCheck> checks();
 
-  /** The last results of the checks of the node as a whole, and its maintenance. */
+  /** Returns the last results of the checks of the whole node, including its maintenance. */
   List<CheckReport> nodeChecks();
 
   /**
@@ -69,17 +69,17 @@ public interface ServiceRegistry {
   /**
    * Applies several changes atomically.
    *
-   * @param change runs on another thread, must not block, and may run again; the future fails with
-   *     what it throws
+   * @param change makes the changes on a draft. It runs on another thread, must not block, and may
+   *     run more than once. If it throws, the future fails with that exception
    */
   <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
 
   /**
    * Reports a result to a TTL check and restarts its TTL.
    *
-   * @param id of the service; {@link RegisteredService#NODE} for the node
-   * @return completes when every reader at this node sees the status; fails with {@link
-   *     IllegalArgumentException} if there is no such check
+   * @param id the ID of the service, or {@link RegisteredService#NODE} for the node
+   * @return a future that completes when every reader at this node sees the status. It fails with
+   *     {@link IllegalArgumentException} if there is no such check
    */
   default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
     return report(id, checkId, result, owner -> {});
@@ -135,12 +135,13 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Marks a service as draining, so that callers send it no new work, and waits until they know.
-   * Stop its server when the future has completed. The service stays registered, and drains until
-   * it is registered again.
+   * Marks a service as draining, so that callers send it no new work, and waits until they have
+   * acknowledged that. Stop its server when the future has completed. The service stays registered,
+   * and drains until it is registered again.
    *
    * @param time how long it still gets work if all instances of its service are draining
-   * @return completes as {@link #acknowledged} does; fails as {@link #update} does
+   * @return a future that completes like that of {@link #acknowledged}, and fails like that of
+   *     {@link #update}
    * @throws IllegalArgumentException if the time is negative
    */
   default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
@@ -154,7 +155,8 @@ public interface ServiceRegistry {
    * that are registered later, and cannot be undone. It is not stored, so no service drains after a
    * restart. Services of external nodes are not drained. Later calls return the first outcome.
    *
-   * @return completes as {@link #acknowledged} does; at once if there is no service
+   * @return a future that completes like that of {@link #acknowledged}, or at once if there is no
+   *     service
    */
   CompletableFuture<Acknowledgements> drainAll();
 
@@ -165,8 +167,8 @@ public interface ServiceRegistry {
    * changes too. Suspect and restarting members, members without a catalog (serf, Consul) and other
    * datacenters are not waited for. It costs two small datagrams per member.
    *
-   * @return completes after {@link Acknowledgements#TIME_LIMIT} at most, and names the receivers
-   *     that are missing then. It fails only if the node is closed
+   * @return a future that completes after at most {@link Acknowledgements#TIME_LIMIT}, with the
+   *     receivers that have not acknowledged by then. It fails only if the node is closed
    */
   CompletableFuture<Acknowledgements> acknowledged();
 

@@ -3,7 +3,7 @@ package io.paceline.catalog.registry;
 import com.google.auto.value.AutoValue;
 
 /**
- * The ACL token with which a local service is written to Consul. It is no part of the instance, so
+ * The ACL token with which a local service is written to Consul. It is not part of the instance, so
  * it is never gossiped or shown. It is stored only in the data directory.
  */
 @AutoValue
@@ -13,9 +13,10 @@ public abstract class ServiceToken {
   ServiceToken() {}
 
   /**
-   * The token with this secret ID.
+   * Returns the token with the given secret ID.
    *
-   * @throws IllegalArgumentException if it does not fit in a header; the message omits the secret
+   * @throws IllegalArgumentException if the secret is not a valid header value. The message omits
+   *     the secret
    */
   public static ServiceToken of(String secret) {
     if (!secret.matches("[!-~]{1," + LENGTH_MAX + "}")) {
@@ -25,10 +26,10 @@ public abstract class ServiceToken {
     return new AutoValue_ServiceToken(secret);
   }
 
-  /** The secret ID. */
+  /** Returns the secret ID. */
   public abstract String secret();
 
-  /** Omits the secret. */
+  /** Returns a text that omits the secret. */
   @Override
   public final String toString() {
     return "ServiceToken[hidden]";

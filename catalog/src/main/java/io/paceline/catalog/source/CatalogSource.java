@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * Implementations are thread-safe, and no method blocks.
  */
 public interface CatalogSource extends AutoCloseable {
-  /** In place of a service's name: all services and nodes. */
+  /** The name that stands for all services and nodes. */
   String ALL = "*";
 
   /** Returns the current state, without taking a lock. It can still be read after the close. */

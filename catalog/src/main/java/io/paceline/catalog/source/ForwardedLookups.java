@@ -16,16 +16,19 @@ import java.util.concurrent.CompletableFuture;
  * known. An empty datacenter stands for the local one. Thread-safe; no method blocks.
  */
 public interface ForwardedLookups {
-  /** The datacenters that the servers know, including their own; the last list while they fail. */
+  /**
+   * Returns the datacenters that the servers know, including their own. While the servers fail, it
+   * returns the last list.
+   */
   CompletableFuture<List<String>> datacenters();
 
-  /** The instances of a service, in any health. */
+  /** Returns the instances of a service, in any health. */
   CompletableFuture<List<ServiceEntry>> service(String datacenter, String name);
 
-  /** A node by its name. */
+  /** Returns the node with the given name. */
   CompletableFuture<Optional<NodeEntry>> node(String datacenter, String name);
 
-  /** Executes a prepared query. One that does not exist has no instances. */
+  /** Executes a prepared query. A query that does not exist has no instances. */
   CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId);
 
   /**
@@ -33,8 +36,8 @@ public interface ForwardedLookups {
    *
    * @param entries the instances; after a failover, those of another datacenter
    * @param ttl the TTL of its DNS records, if the query defines one
-   * @param freshness not current if gossip makes the selection doubtful. No instances then mean
-   *     unknown
+   * @param freshness not current if gossip makes the selection doubtful. An empty list then means
+   *     unknown, not absent
    */
   record PreparedQueryResult(
       List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {

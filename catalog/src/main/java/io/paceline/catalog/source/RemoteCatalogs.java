@@ -10,7 +10,7 @@ import java.util.List;
  * CatalogSource} supplies the local ones. Implementations are thread-safe, and no method blocks.
  */
 public interface RemoteCatalogs {
-  /** For a process without gossip, which cannot be linked. */
+  /** The catalogs of a process without gossip, which cannot be linked. */
   RemoteCatalogs NONE =
       new RemoteCatalogs() {
         @Override

@@ -86,7 +86,7 @@ public abstract class DnsConfig {
   /** Returns the local node, whose address is published for the name server. */
   public abstract Optional<String> node();
 
-  /** Whether stale data is served while the catalog's source is unreachable. */
+  /** Returns whether stale data is served while the catalog's source is unreachable. */
   public abstract boolean allowStale();
 
   /** Returns how long stale data is served. After that, queries get SERVFAIL. */

@@ -24,19 +24,19 @@ public abstract class ResponseConfig {
   /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** Whether instances with a warning are omitted as well as critical ones. */
+  /** Returns whether instances with a warning are omitted as well as critical ones. */
   public abstract boolean onlyPassing();
 
   /** Returns the maximum number of records of one type in a response. */
   public abstract int recordLimit();
 
-  /** Whether a truncated response has the TC flag (RFC 2181 section 9). */
+  /** Returns whether a truncated response has the TC flag (RFC 2181 section 9). */
   public abstract boolean truncation();
 
-  /** Whether a node's meta accompanies its address, as additional TXT records. */
+  /** Returns whether a node's meta accompanies its address, as additional TXT records. */
   public abstract boolean nodeMetaTxt();
 
-  /** Whether the TXT records at a service's name have the instances' tags and meta. */
+  /** Returns whether the TXT records at a service's name have the instances' tags and meta. */
   public abstract boolean txtTagsAndMeta();
 
   /**

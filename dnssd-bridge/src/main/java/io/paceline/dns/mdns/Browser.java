@@ -167,7 +167,7 @@ final class Browser implements AutoCloseable {
     return droppedPackets + cache.rejected();
   }
 
-  /** Whether the next scan shows all responses so far. */
+  /** Returns whether the next scan shows all responses so far. */
   boolean isIdle() {
     return jmdns == null || jmdns.isIdle();
   }

@@ -60,12 +60,12 @@ final class Claim {
     return records.stream().filter(LinkRecord::isUnique).toList();
   }
 
-  /** Whether probing has succeeded, so that queries are answered. */
+  /** Returns whether probing has succeeded, so that queries are answered. */
   boolean isEstablished() {
     return established;
   }
 
-  /** Whether a probe was sent and its outcome is open. */
+  /** Returns whether a probe was sent and its outcome is open. */
   boolean isProbing() {
     return !established && probes > 0;
   }
@@ -88,7 +88,7 @@ final class Claim {
     return deadline;
   }
 
-  /** Whether a simultaneous probe with these records wins (section 8.2.1). */
+  /** Returns whether a simultaneous probe with these records wins (section 8.2.1). */
   boolean losesTo(List<LinkRecord> proposal) {
     return Arrays.compare(sorted(uniqueRecords()), sorted(proposal), LinkRecord.TIE_BREAK) < 0;
   }

@@ -131,7 +131,7 @@ final class Claims {
         || isHostAddress(received);
   }
 
-  /** Whether a record has an address of this host, on any of its links (section 14). */
+  /** Returns whether a record has an address of this host, on any of its links (section 14). */
   boolean isHostAddress(LinkRecord record) {
     return record.isAddress() && hostAddresses.contains(record.data());
   }

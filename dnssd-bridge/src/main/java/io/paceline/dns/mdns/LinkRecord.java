@@ -63,7 +63,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
         name, Type.NSEC, Bytes.wrap(Arrays.copyOfRange(data, bitmap, data.length)), null);
   }
 
-  /** Whether one responder owns the whole RRset. DNS-SD shares only its PTR records. */
+  /** Returns whether one responder owns the whole RRset. DNS-SD shares only its PTR records. */
   boolean isUnique() {
     return type != Type.PTR;
   }

@@ -52,7 +52,7 @@ record MdnsMessage(
 
   /** A record in one of dnsjava's {@link Section}s. */
   record Entry(int section, LinkRecord record, long ttlSeconds) {
-    /** Whether a cache that has this entry needs no refresh yet (sections 6.6 and 7.1). */
+    /** Returns whether a cache that has this entry needs no refresh yet (sections 6.6 and 7.1). */
     boolean isFresh() {
       return 2 * ttlSeconds >= record.ttlSeconds();
     }

@@ -16,7 +16,7 @@ record PacketSource(InetSocketAddress address, @Nullable InetAddress local, bool
     return local != null;
   }
 
-  /** Whether the sender is a conventional resolver (RFC 6762 section 6.7). */
+  /** Returns whether the sender is a conventional resolver (RFC 6762 section 6.7). */
   boolean isLegacy() {
     return address.getPort() != MdnsMessage.PORT;
   }

@@ -181,8 +181,9 @@ final class Publications {
   }
 
   /**
-   * Whether this host's name leads to no other address of that family. All links count: two of them
-   * may be bridged, and different SRV records would then be a conflict (RFC 6762 section 14).
+   * Returns whether this host's name leads to no other address of that family. All links count: two
+   * of them may be bridged, and different SRV records would then be a conflict (RFC 6762 section
+   * 14).
    */
   private boolean isOnlyAddress(IpAddress ip) {
     List<IpAddress> family =

@@ -49,12 +49,12 @@ final class SilentJmdns implements AutoCloseable {
     return queue.add(response);
   }
 
-  /** Whether the cache shows all responses so far. */
+  /** Returns whether the cache shows all responses so far. */
   boolean isIdle() {
     return unfinished.get() == 0;
   }
 
-  /** Whether an exception has ended JmDNS's thread. */
+  /** Returns whether an exception has ended JmDNS's thread. */
   boolean hasFailed() {
     Thread thread = reader;
     return thread != null && !thread.isAlive();

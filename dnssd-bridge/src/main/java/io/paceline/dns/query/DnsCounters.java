@@ -49,7 +49,7 @@ public final class DnsCounters {
     return failureLogs.tryTake(nowNanos);
   }
 
-  /** Whether to log that a limit of connections was reached. */
+  /** Returns whether to log that a limit of connections was reached. */
   public synchronized boolean mayLogConnectionLimit(long nowNanos) {
     return connectionLimitLogs.tryTake(nowNanos);
   }

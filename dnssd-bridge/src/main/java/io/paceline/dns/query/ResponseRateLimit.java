@@ -59,9 +59,9 @@ public final class ResponseRateLimit {
   }
 
   /**
-   * Whether an address is private, so that the internet carries no response to it: loopback,
-   * link-local, private IPv4 (RFC 1918), shared (RFC 6598: carrier-grade NAT, and pods in some
-   * clouds) or unique local IPv6 (RFC 4193).
+   * Returns whether an address is private, so that the internet carries no response to it:
+   * loopback, link-local, private IPv4 (RFC 1918), shared (RFC 6598: carrier-grade NAT, and pods in
+   * some clouds) or unique local IPv6 (RFC 4193).
    */
   static boolean isPrivate(InetAddress address) {
     // The usual clients come first: isLoopbackAddress and getAddress allocate.

@@ -83,7 +83,7 @@ public final class InstanceName {
     return isLegal(name) ? name : defaultName(entry);
   }
 
-  /** Whether a text can be an instance name. */
+  /** Returns whether a text can be an instance name. */
   public static boolean isLegal(String name) {
     return !name.isEmpty() && name.codePoints().noneMatch(Character::isISOControl);
   }

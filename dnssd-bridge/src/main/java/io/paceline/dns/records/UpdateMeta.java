@@ -50,7 +50,10 @@ public final class UpdateMeta {
     return sent(instance, HOST);
   }
 
-  /** Whether the instance only holds addresses that an update has sent without an SRV record. */
+  /**
+   * Returns whether the instance only holds addresses that an update has sent without an SRV
+   * record.
+   */
   public static boolean isLoneHost(ServiceInstance instance) {
     return host(instance) != null && sent(instance, SRV) == null;
   }

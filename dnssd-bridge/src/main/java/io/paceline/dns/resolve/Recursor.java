@@ -68,7 +68,7 @@ public final class Recursor {
     this.tcpSockets = tcpSockets;
   }
 
-  /** Whether no recursors are configured, so that this host's own configuration applies. */
+  /** Returns whether no recursors are configured, so that this host's own configuration applies. */
   boolean usesSystem() {
     return configured.isEmpty();
   }

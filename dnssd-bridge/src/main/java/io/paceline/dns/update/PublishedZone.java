@@ -59,7 +59,7 @@ record PublishedZone(
     return requireNonNullElse(loads.takePending(), Futures.DONE);
   }
 
-  /** Whether queries would find addresses that are sent for this name. */
+  /** Returns whether queries would find addresses that are sent for this name. */
   boolean canServe(Name host) {
     return host.subdomain(domain) && SentHostRecords.isFree(Labels.before(host, domain));
   }

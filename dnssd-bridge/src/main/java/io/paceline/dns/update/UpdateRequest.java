@@ -106,7 +106,7 @@ record UpdateRequest(
         && update.getName().equals(Labels.prependDotted("_services._dns-sd._udp", domain));
   }
 
-  /** Whether a key may change the instances of a type. */
+  /** Returns whether a key may change the instances of a type. */
   static boolean permits(UpdateKey key, ServiceType type) {
     String service = Names.lowerCase(type.service());
     return key.services().stream()

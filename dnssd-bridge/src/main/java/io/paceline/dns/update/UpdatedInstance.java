@@ -64,7 +64,9 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
     return UpdateMeta.addresses(srv.getTarget(), instance);
   }
 
-  /** Whether this is the SRV record that queries return while the target's name is disputed. */
+  /**
+   * Returns whether this is the SRV record that queries return while the target's name is disputed.
+   */
   boolean isServedAs(SRVRecord other, PublishedZone zone) {
     return other.getPriority() == srv.getPriority()
         && other.getWeight() == srv.getWeight()

@@ -100,7 +100,10 @@ public final class EdnsWriter {
     out.u16(0);
   }
 
-  /** Whether the client has shown that it receives what is sent to its address (RFC 7873 5.2.4). */
+  /**
+   * Returns whether the client has shown that it receives what is sent to its address (RFC 7873
+   * 5.2.4).
+   */
   public boolean hasValidCookie(DnsQuery query, long nowSeconds) {
     return query.cookieBytes == ServerCookies.FULL_BYTES
         && cookies.isValid(cookie(query), query.client.getAddress(), nowSeconds);

@@ -57,7 +57,7 @@ public final class ServerCookies {
     return cookie;
   }
 
-  /** Whether the server's part is ours, is fresh and was made for this client address. */
+  /** Returns whether the server's part is ours, is fresh and was made for this client address. */
   boolean isValid(byte[] cookie, byte[] clientAddress, long nowSeconds) {
     if (cookie.length != FULL_BYTES || cookie[CLIENT_BYTES] != VERSION) {
       return false;

@@ -65,7 +65,7 @@ final class CatalogIndex {
     return !indexes.byDatacenter.find(catalog.nodes(), Names.lowerCase(datacenter) + END).isEmpty();
   }
 
-  /** Whether some node's name ends in a dot and this text. */
+  /** Returns whether some node's name ends in a dot and this text. */
   boolean hasNodeBelow(String suffix) {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
   }
@@ -118,7 +118,10 @@ final class CatalogIndex {
     return null;
   }
 
-  /** Whether an address is known whose hexadecimal form has as many digits and begins like this. */
+  /**
+   * Returns whether an address is known whose hexadecimal form has as many digits and begins like
+   * this.
+   */
   boolean hasAddressBelow(String hexPrefix, int digits) {
     return !nodes(hexPrefix, digits).isEmpty() || !instances(hexPrefix, digits).isEmpty();
   }

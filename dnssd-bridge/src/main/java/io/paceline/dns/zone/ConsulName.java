@@ -84,7 +84,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
     };
   }
 
-  /** Whether it has the form of RFC 2782, {@code _NAME._TAG}. */
+  /** Returns whether it has the form of RFC 2782, {@code _NAME._TAG}. */
   boolean isUnderscored() {
     return labels.size() == 2 && underscored(labels.get(0)) && underscored(labels.get(1));
   }

@@ -82,7 +82,7 @@ public final class DnsResponder {
    * @param freshness of the data that the name was looked up in
    */
   public record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
-    /** Whether the name may exist although the catalog lacks it. */
+    /** Returns whether the name may exist although the catalog lacks it. */
     public boolean isUnknown() {
       return records == null && !freshness.isCurrent();
     }

@@ -41,7 +41,7 @@ final class HostNames {
     return node.datacenter().isEmpty() ? datacenter : node.datacenter();
   }
 
-  /** Whether a name may carry this datacenter; a name without one means our own. */
+  /** Returns whether a name may carry this datacenter; a name without one means our own. */
   boolean isDatacenter(String name, CatalogIndex index) {
     return isLocal(name) || index.hasDatacenter(name);
   }
@@ -50,7 +50,7 @@ final class HostNames {
     return name.isEmpty() || Names.equal(name, datacenter);
   }
 
-  /** Whether the datacenter in a name is neither in the pool nor linked. */
+  /** Returns whether the datacenter in a name is neither in the pool nor linked. */
   boolean isForeign(ConsulName name, Zone.Lookup lookup) {
     return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
   }
@@ -64,7 +64,7 @@ final class HostNames {
     return isDatacenter(name, lookup.index()) ? null : lookup.catalog().remote(name).orElse(null);
   }
 
-  /** Whether a node lies in the datacenter that a name carries. */
+  /** Returns whether a node lies in the datacenter that a name carries. */
   boolean isIn(NodeEntry node, String wanted) {
     return Names.equal(datacenterOf(node), wanted.isEmpty() ? datacenter : wanted);
   }
@@ -96,7 +96,7 @@ final class HostNames {
     return addressName(address, entry.node(), origin);
   }
 
-  /** Whether {@link #node} finds a node at another address under this node's name. */
+  /** Returns whether {@link #node} finds a node at another address under this node's name. */
   private boolean isShadowed(NodeEntry node, Zone.Lookup lookup) {
     String in = datacenterOf(node);
     RemoteDatacenter remote = linked(in, lookup);

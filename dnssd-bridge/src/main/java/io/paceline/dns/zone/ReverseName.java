@@ -53,7 +53,7 @@ record ReverseName(String hex, int digits) {
     return legal ? String.format("%02x", Integer.parseInt(label)) : "";
   }
 
-  /** Whether a name lies in the part of the name space that holds reverse names. */
+  /** Returns whether a name lies in the part of the name space that holds reverse names. */
   static boolean isBelowArpa(Name name) {
     return name.subdomain(IPV4) || name.subdomain(IPV6);
   }

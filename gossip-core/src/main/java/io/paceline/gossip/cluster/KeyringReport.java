@@ -26,7 +26,7 @@ public abstract class KeyringReport {
         OrderedMap.copyOf(primaryKeyCounts));
   }
 
-  /** Whether the operation succeeded on every member. */
+  /** Returns whether the operation succeeded on every member. */
   public final boolean isComplete() {
     return unresponsive().isEmpty() && errors().isEmpty();
   }

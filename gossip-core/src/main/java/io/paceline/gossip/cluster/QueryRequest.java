@@ -31,7 +31,7 @@ public abstract class QueryRequest {
    */
   public abstract List<Map.Entry<String, String>> tagFilters();
 
-  /** Whether members should acknowledge receipt, even if they do not respond. */
+  /** Returns whether members should acknowledge receipt, even if they do not respond. */
   public abstract boolean ack();
 
   /**

@@ -23,6 +23,6 @@ public abstract class UserEvent {
   /** Returns the application's payload. */
   public abstract Bytes payload();
 
-  /** Whether only the latest event with this name matters. */
+  /** Returns whether only the latest event with this name matters. */
   public abstract boolean coalesce();
 }

@@ -49,12 +49,15 @@ final class ClusterSearch {
     return searching;
   }
 
-  /** Whether the first attempts are about to begin, or still under way. */
+  /** Returns whether the first attempts are about to begin, or still under way. */
   boolean isPromising() {
     return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying();
   }
 
-  /** Whether the search has gone on for so long that peers may have joined through this node. */
+  /**
+   * Returns whether the search has gone on for so long that peers may have joined through this
+   * node.
+   */
   boolean isLong(long nowNanos) {
     return nowNanos - sinceNanos >= LONG.toNanos();
   }

@@ -51,7 +51,7 @@ public abstract class EngineConfig {
   /** Returns the policy that decides which processes may join. */
   public abstract JoinPolicy joinPolicy();
 
-  /** Whether the driver delivers only messages encrypted with a key of the cluster. */
+  /** Returns whether the driver delivers only messages encrypted with a key of the cluster. */
   public abstract boolean authenticated();
 
   /** Returns the catalog epoch of this node's previous run, 0 if unknown. */

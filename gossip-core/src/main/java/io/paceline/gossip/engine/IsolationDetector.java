@@ -78,7 +78,7 @@ final class IsolationDetector {
     return isolatedSinceNanos;
   }
 
-  /** Whether {@link #onHeard} matters at the moment. */
+  /** Returns whether {@link #onHeard} matters at the moment. */
   boolean isListening() {
     return lost() > 0 || isolatedSinceNanos != null;
   }

@@ -37,7 +37,7 @@ public record JoinPolicy(
     requireNonNull(merge, "merge");
   }
 
-  /** Whether an address is in the allow-list, or the list is empty. */
+  /** Returns whether an address is in the allow-list, or the list is empty. */
   public boolean allows(InetAddress address) {
     return allow.isEmpty() || allow.stream().anyMatch(block -> block.contains(address));
   }

@@ -125,13 +125,15 @@ final class SeedDialer {
     this.tried = tried;
   }
 
-  /** Whether an alive member, or a suspect one, has the address. */
+  /** Returns whether an alive member, or a suspect one, has the address. */
   boolean isAliveMember(PeerAddress address) {
     SwimMember member = swim.memberAt(address);
     return member != null && member.state().isUp();
   }
 
-  /** Whether the address leads to a peer at the moment, possibly through a load balancer. */
+  /**
+   * Returns whether the address leads to a peer at the moment, possibly through a load balancer.
+   */
   boolean isPeer(long nowNanos, PeerAddress address) {
     Target target = targets.get(address);
     return isAliveMember(address)

@@ -94,34 +94,36 @@ final class SeedJoiner {
     }
   }
 
-  /** Whether {@link #join} has been given a seed. */
+  /** Returns whether {@link #join} has been given a seed. */
   boolean hasSeeds() {
     return !seeds.isEmpty();
   }
 
-  /** Whether an attempt that {@link #join} began has no result yet. */
+  /** Returns whether an attempt that {@link #join} began has no result yet. */
   boolean isTrying() {
     return seeds.values().stream().anyMatch(seed -> seed.trying);
   }
 
-  /** Whether a seed has an address that leads to a peer. */
+  /** Returns whether a seed has an address that leads to a peer. */
   boolean leadToPeer(long nowNanos) {
     return seeds.values().stream()
         .flatMap(seed -> withoutLocal(seed.addresses).stream())
         .anyMatch(address -> dialer.isPeer(nowNanos, address));
   }
 
-  /** Whether there are seeds, and each shows that this node is the only one of its cluster. */
+  /**
+   * Returns whether there are seeds, and each shows that this node is the only one of its cluster.
+   */
   boolean listOnlyLocal() {
     return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
   }
 
-  /** Whether this node is a seed itself, under any address. */
+  /** Returns whether this node is a seed itself, under any address. */
   boolean includeLocal() {
     return seeds.values().stream().anyMatch(this::listsLocal);
   }
 
-  /** Whether a process runs at a seed's address, and cannot be joined. */
+  /** Returns whether a process runs at a seed's address, and cannot be joined. */
   boolean isAnyRejecting() {
     return seeds.values().stream().flatMap(this::findings).anyMatch(Finding.REJECTION::equals);
   }

@@ -102,7 +102,7 @@ public final class Cidr {
         "\"" + text + "\" must be a block of addresses like 10.0.0.0/8 or fd00::/8");
   }
 
-  /** Whether an address is in this block. */
+  /** Returns whether an address is in this block. */
   public boolean contains(InetAddress address) {
     byte[] first = network.getAddress();
     byte[] other = address.getAddress();

@@ -16,7 +16,7 @@ public final class DataDirectoryException extends IOException {
     this.inUse = inUse;
   }
 
-  /** Whether another node has locked the directory, so that a retry may succeed. */
+  /** Returns whether another node has locked the directory, so that a retry may succeed. */
   public boolean isInUse() {
     return inUse;
   }

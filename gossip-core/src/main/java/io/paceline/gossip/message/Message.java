@@ -49,8 +49,9 @@ public sealed interface Message {
     }
 
     /**
-     * Whether the sender advertises another IP address than the datagram came from. Addresses of
-     * different families are not compared: a host with both sends from the family of the receiver.
+     * Returns whether the sender advertises another IP address than the datagram came from.
+     * Addresses of different families are not compared: a host with both sends from the family of
+     * the receiver.
      */
     public boolean advertisesOtherIp(PeerAddress from) {
       return source != null
@@ -171,7 +172,9 @@ public sealed interface Message {
       return MessageType.DEAD;
     }
 
-    /** Whether the member left on purpose (SWIM's leave, memberlist's {@code From == Node}). */
+    /**
+     * Returns whether the member left on purpose (SWIM's leave, memberlist's {@code From == Node}).
+     */
     public boolean left() {
       return node.equals(from);
     }

@@ -16,12 +16,12 @@ public enum SwimState {
     return ordinal();
   }
 
-  /** Whether the member takes part: alive or suspect. */
+  /** Returns whether the member takes part: alive or suspect. */
   public boolean isUp() {
     return this == ALIVE || this == SUSPECT;
   }
 
-  /** Whether the member is dead or has left. */
+  /** Returns whether the member is dead or has left. */
   public boolean isDown() {
     return !isUp();
   }

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows this host's address, for instance when DHCP has assigned another one. A node that is
- * bound to a wildcard address advertises the new one; a node that is bound to the address of an
- * interface listens at the new one, too. Addresses that were configured stay as they are.
+ * Follows this host's address, for example when DHCP has assigned another one. A node that is bound
+ * to a wildcard address advertises the new one; a node that is bound to the address of an interface
+ * listens at the new one, too. Addresses that were configured stay as they are.
  *
  * <p>An address is kept for as long as the host has it. If a wildcard node's address was the one of
  * the default route, the next one has to be so, too: while a network cable is unplugged, the

@@ -107,7 +107,7 @@ final class AdvertisedAddress {
                 .thenComparing(address -> !(address instanceof Inet4Address)));
   }
 
-  /** Whether this is a source address of the default route. */
+  /** Returns whether this is a source address of the default route. */
   static boolean isOnDefaultRoute(InetAddress address) {
     return defaultRoute().contains(address);
   }

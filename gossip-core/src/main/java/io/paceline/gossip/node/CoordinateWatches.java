@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Tells listeners which members have a network coordinate. Safe for use by many threads. */
+/** Tells listeners which members have a network coordinate. Thread-safe. */
 public final class CoordinateWatches {
   private final List<Watch> watches = new CopyOnWriteArrayList<>();
   private volatile Set<String> members = Set.of();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Estimates round trips between members from network coordinates. The coordinates are read from the
  * engine on demand, at most once a second. The read is asynchronous and only later calls use its
- * result, so no caller blocks. Safe for use by many threads.
+ * result, so no caller blocks. Thread-safe.
  */
 final class EstimatedRoundTrips {
   /** Coordinates change with each ack, and a node sends one ping per second. */

@@ -34,7 +34,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     }
   }
 
-  /** Whether a host without the key can read gossip or join. */
+  /** Returns whether a host without the key can read gossip or join. */
   private boolean isOpen(boolean hasKeys) {
     return !hasKeys || encryption != Encryption.REQUIRE;
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The incoming and outgoing queries of one node. Safe for use by many threads. */
+/** The incoming and outgoing queries of one node. Thread-safe. */
 public final class NodeQueries {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
@@ -185,8 +185,8 @@ public final class NodeQueries {
 
   /**
    * Delivers the progress of one query, or the calls of one handler, in order. The queue is
-   * bounded: each member acks and responds once, and pending handler calls have a limit. Safe for
-   * use by many threads.
+   * bounded: each member acks and responds once, and pending handler calls have a limit.
+   * Thread-safe.
    */
   private static final class QueryFeed<T> {
     private final Consumer<? super T> listener;

@@ -21,7 +21,7 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     unresponsive = List.copyOf(unresponsive);
   }
 
-  /** Whether the operation succeeded on every member. */
+  /** Returns whether the operation succeeded on every member. */
   public boolean isComplete() {
     return unresponsive.isEmpty() && responses.values().stream().allMatch(KeyResponse::result);
   }

@@ -352,7 +352,7 @@ final class Queries {
     }
   }
 
-  /** Whether a response with this payload is within the size limit. */
+  /** Returns whether a response with this payload is within the size limit. */
   boolean fits(QueryMessage query, Bytes payload) {
     return bytes(query, payload) <= config.responseBytesMax();
   }

@@ -228,7 +228,7 @@ public final class Vivaldi {
         && rawDistanceSeconds(NO_VECTOR, 0, coordinate) <= RTT_SECONDS_MAX;
   }
 
-  /** Whether a coordinate has our dimensions and only finite numbers. */
+  /** Returns whether a coordinate has our dimensions and only finite numbers. */
   static boolean isValid(Coordinate coordinate) {
     return coordinate.vector().size() == DIMENSIONS
         && coordinate.vector().isFinite()

@@ -219,7 +219,7 @@ final class DataDirectory implements AutoCloseable {
     keyTime.write(CheckedLines.format(List.of(Long.toString(lTime))));
   }
 
-  /** Whether keys were ever stored here, even if their files are damaged. */
+  /** Returns whether keys were ever stored here, even if their files are damaged. */
   boolean hasKeys() {
     return Files.exists(keyring.path()) || Files.exists(keyFileHash.path());
   }

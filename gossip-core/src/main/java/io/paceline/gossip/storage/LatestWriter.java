@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes one file in the background after a delay. Requests are coalesced into at most one write
- * per delay, which stores the latest state. Safe for use by many threads.
+ * per delay, which stores the latest state. Thread-safe.
  */
 final class LatestWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);

@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The node's keyring, stored in the data directory with every change that operators make.
  *
- * <p>At startup there may be two keyrings: the configured one, for instance from a key file, and
- * the stored one. The stored one includes later key rotations, so it is used unless the configured
- * keys have changed since the last start. A stored hash of the configured keys detects such a
- * change. The key file's modification time cannot: a container gets new files at every start.
+ * <p>At startup there may be two keyrings: the configured one, for example from a key file, and the
+ * stored one. The stored one includes later key rotations, so it is used unless the configured keys
+ * have changed since the last start. A stored hash of the configured keys detects such a change.
+ * The key file's modification time cannot: a container gets new files at every start.
  *
  * <p>If a damaged file leaves open which keyring is the later one, the node does not start. The
  * other one may hold a key that was removed because it has leaked.

@@ -15,9 +15,9 @@ public interface AdmissionPolicy {
    */
   boolean isAuthenticated();
 
-  /** Whether a claim about another member may change what we know of it. */
+  /** Returns whether a claim about another member may change what we know of it. */
   boolean admits(Alive claim);
 
-  /** Whether the peer's state may be merged during a join. */
+  /** Returns whether the peer's state may be merged during a join. */
   boolean admitsMerge(List<PushPullNode> members);
 }

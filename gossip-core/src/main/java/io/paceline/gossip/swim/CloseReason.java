@@ -18,7 +18,7 @@ public enum CloseReason {
     this.text = text;
   }
 
-  /** Whether the connection itself is at fault, and not what was sent over it. */
+  /** Returns whether the connection itself is at fault, and not what was sent over it. */
   boolean isConnectionFailure() {
     return this == REFUSED || this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
   }

@@ -38,7 +38,7 @@ final class LocalHealth {
     unansweredProbes += nackWasDue ? 1 : 0;
   }
 
-  /** Whether the latest probe went unanswered, so that no peer is known to be reachable. */
+  /** Returns whether the latest probe went unanswered, so that no peer is known to be reachable. */
   boolean seemsCutOff() {
     return cutOff;
   }

@@ -101,7 +101,7 @@ final class LocalMember {
     return leaveBroadcast != null;
   }
 
-  /** Whether the leave broadcast has finished, or there is no peer to receive it. */
+  /** Returns whether the leave broadcast has finished, or there is no peer to receive it. */
   boolean isLeaveSpread() {
     return leaveBroadcast != null
         && (leaveBroadcast.isFinished() || !core.table.anyLiveExcept(core.localName));

@@ -163,7 +163,7 @@ final class LocalNameConflict {
     return Math.abs(lead) < SAME_START_MILLIS ? isLower(other) : lead > 0;
   }
 
-  /** Whether the local address comes before the other one. */
+  /** Returns whether the local address comes before the other one. */
   private boolean isLower(PeerAddress other) {
     PeerAddress ours = core.localAddress();
     int order = Arrays.compareUnsigned(ours.ip().getAddress(), other.ip().getAddress());

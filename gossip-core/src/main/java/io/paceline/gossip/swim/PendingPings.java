@@ -75,7 +75,10 @@ final class PendingPings {
     return put(freeSeqNo(true), name, address, address, Purpose.CRASH_CHECK);
   }
 
-  /** Whether a failure of this stream suggests a crash, and so says nothing about a firewall. */
+  /**
+   * Returns whether a failure of this stream suggests a crash, and so says nothing about a
+   * firewall.
+   */
   boolean detectsCrash(StreamId stream) {
     PendingPing ping = byStream.get(stream);
     return ping != null && ping.purpose != Purpose.OTHER;

@@ -122,7 +122,9 @@ final class PingResponder {
     }
   }
 
-  /** Whether the ping names the member that we know at its address; old versions name none. */
+  /**
+   * Returns whether the ping names the member that we know at its address; old versions name none.
+   */
   private static boolean isSentBy(SwimMember member, Ping ping) {
     return ping.sourceNode().isEmpty()
         ? member.state() == SwimState.ALIVE

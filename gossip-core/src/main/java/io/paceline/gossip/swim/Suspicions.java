@@ -135,8 +135,8 @@ final class Suspicions {
     }
 
     /**
-     * Whether this is the first confirmation by another member. It is reported even in a cluster
-     * that is too small for confirmations to shorten the timeout.
+     * Returns whether this is the first confirmation by another member. It is reported even in a
+     * cluster that is too small for confirmations to shorten the timeout.
      */
     boolean isFirstConfirmation(String accuser) {
       boolean first = !confirmedOnce && !accuser.equals(raised.from());

@@ -22,13 +22,13 @@ public interface SwimView {
    */
   boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome);
 
-  /** Whether a push/pull awaits its response, or an unverified member has yet to ack. */
+  /** Returns whether a push/pull awaits its response, or an unverified member has yet to ack. */
   boolean isJoinPending();
 
   /** Broadcasts that the local member leaves. It keeps acking probes. Idempotent. */
   void leave(long nowNanos);
 
-  /** Whether the leave broadcast has finished, or there is no peer. */
+  /** Returns whether the leave broadcast has finished, or there is no peer. */
   boolean isLeaveSpread();
 
   /**

@@ -59,7 +59,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return !blocked.isEmpty() && blocked.get(peer) == transport;
   }
 
-  /** Whether a message has to avoid this protocol. If so, that is recorded. */
+  /** Returns whether a message has to avoid this protocol. If so, that is recorded. */
   boolean diverts(PeerAddress peer, Transport transport) {
     if (!isBlocked(peer, transport)) {
       return false;
@@ -68,7 +68,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return true;
   }
 
-  /** Whether a message to this peer was diverted since the last {@link #block}. */
+  /** Returns whether a message to this peer was diverted since the last {@link #block}. */
   boolean hasDiverted(PeerAddress peer) {
     return diverted.contains(peer);
   }
@@ -108,7 +108,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     }
   }
 
-  /** Whether a peer should get a push/pull because gossip does not reach it. */
+  /** Returns whether a peer should get a push/pull because gossip does not reach it. */
   boolean isAnyBehind() {
     return !behind.isEmpty();
   }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts faults by kind: those of peers and clients, and the bugs that they trigger. Each kind is
  * logged at once the first time and then at most every ten seconds, so that a remote party cannot
- * fill a disk. Safe for use by many threads.
+ * fill a disk. Thread-safe.
  *
  * <p>A kind is made of constants of the code, never of received text: their number is bounded.
  */

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link GossipEngine} on real sockets and real time. It knows nothing of the protocol: it
  * moves messages and hands them over. Bind it, then start it with an engine; from then on one event
- * loop owns that engine. Safe for use by many threads.
+ * loop owns that engine. Thread-safe.
  *
  * <pre>
  * datagram -> PacketHandler -> EngineLoop -> engine -> PacketSender -> one flush per batch
@@ -285,12 +285,12 @@ public final class NettyDriver implements AutoCloseable {
     routing = value;
   }
 
-  /** Whether {@link #close} has been called. */
+  /** Returns whether {@link #close} has been called. */
   public boolean isClosed() {
     return closed;
   }
 
-  /** Whether the caller runs on either event loop. */
+  /** Returns whether the caller runs on either event loop. */
   public boolean isLoopThread() {
     return loops.engine().inEventLoop() || loops.streams().inEventLoop();
   }

@@ -83,8 +83,8 @@ final class PacketSender {
   }
 
   /**
-   * Whether the operating system reports the peer as unreachable: connection refused, or no route
-   * to host. A message that is too long or a forbidden operation says nothing about the peer.
+   * Returns whether the operating system reports the peer as unreachable: connection refused, or no
+   * route to host. A message that is too long or a forbidden operation says nothing about the peer.
    */
   private static boolean namesThePeer(Throwable cause) {
     if (cause instanceof Errors.NativeIoException failed) {

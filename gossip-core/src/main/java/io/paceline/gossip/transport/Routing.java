@@ -21,7 +21,7 @@ public interface Routing {
         }
       };
 
-  /** Whether a datagram for this peer is sent, or dropped. */
+  /** Returns whether a datagram for this peer is sent, or dropped. */
   boolean deliversPacket(PeerAddress peer);
 
   /** The address to connect to for a stream with this peer. */

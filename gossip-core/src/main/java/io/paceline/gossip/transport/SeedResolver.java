@@ -252,7 +252,7 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Whether an address names this host and port, although this process is bound to another
+   * Returns whether an address names this host and port, although this process is bound to another
    * interface. Debian maps the host's own name to 127.0.1.1, for example. The address makes this
    * node a seed, and is dialed as well, because a second process may listen there.
    */

@@ -8,10 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Predicate;
 
-/**
- * Drops traffic from addresses that are not allowed, before it is parsed. Safe for use by many
- * threads.
- */
+/** Drops traffic from addresses that are not allowed, before it is parsed. Thread-safe. */
 @ChannelHandler.Sharable
 final class SourceFilter extends ChannelInboundHandlerAdapter {
   private static final String NOT_ALLOWED = "its address is not in this node's allow-list";
@@ -36,7 +33,7 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Whether a stream may be opened from there. */
+  /** Returns whether a stream may be opened from there. */
   boolean allowsStream(InetSocketAddress opener) {
     boolean allows = allowed.test(opener.getAddress());
     if (!allows) {

@@ -57,7 +57,7 @@ public abstract class WanConfig {
   /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** Whether the node listens on the WAN port, and can be elected as a gateway. */
+  /** Returns whether the node listens on the WAN port, and can be elected as a gateway. */
   public final boolean isCandidate() {
     return candidate() || bind().isPresent() || !join().isEmpty() || caFile().isPresent();
   }
@@ -76,7 +76,7 @@ public abstract class WanConfig {
   /** Returns the address that other datacenters dial, if it is not the member's. */
   public abstract Optional<HostAndPort> advertise();
 
-  /** Whether a gateway's certificate must name its datacenter. */
+  /** Returns whether a gateway's certificate must name its datacenter. */
   public abstract boolean verifyNames();
 
   /** Returns whether only the join addresses are dialed. */
@@ -96,7 +96,7 @@ public abstract class WanConfig {
   /** Returns the only datacenters to fail over to, in lower case. An empty list allows all. */
   public abstract List<String> failoverOrder();
 
-  /** Whether the exported services come from {@link Wan#exportFrom}. */
+  /** Returns whether the exported services come from {@link Wan#exportFrom}. */
   public abstract boolean externalSource();
 
   /**

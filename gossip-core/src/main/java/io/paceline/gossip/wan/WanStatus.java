@@ -22,7 +22,7 @@ public interface WanStatus {
    */
   List<KnownGateway> allGateways();
 
-  /** Whether this node serves as a gateway. */
+  /** Returns whether this node serves as a gateway. */
   boolean isGateway();
 
   /** Returns this node's links to gateways, local and remote. */

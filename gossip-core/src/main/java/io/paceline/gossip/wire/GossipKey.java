@@ -13,7 +13,7 @@ record GossipKey(Bytes bytes, SecretKeySpec spec) {
     return new GossipKey(bytes, new SecretKeySpec(bytes.toByteArray(), "AES"));
   }
 
-  /** Whether AES has keys of so many bytes: AES-128, AES-192 and AES-256. */
+  /** Returns whether AES has keys of so many bytes: AES-128, AES-192 and AES-256. */
   static boolean isSize(int bytes) {
     return bytes == 16 || bytes == 24 || bytes == 32;
   }

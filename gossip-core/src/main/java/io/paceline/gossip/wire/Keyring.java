@@ -11,7 +11,7 @@ import java.util.List;
  * then used everywhere, then the old one removed everywhere, without a gap. There is always a
  * primary. It does not load or store itself.
  *
- * <p>Safe for use by many threads: a change replaces the list as a whole.
+ * <p>Thread-safe: a change replaces the list as a whole.
  */
 public final class Keyring {
   private volatile List<GossipKey> keys;

@@ -245,7 +245,7 @@ public final class PacketCodec {
       }
     }
 
-    /** Whether one more part may be read. Too many are reported once, then passed over. */
+    /** Returns whether one more part may be read. Too many are reported once, then passed over. */
     private boolean takePart() throws WireFormatException {
       partsLeft--;
       if (partsLeft == -1) {

@@ -204,7 +204,7 @@ public final class StreamDecoder {
       this.start = start;
     }
 
-    /** Whether the message is complete; the array holds at least what it held before. */
+    /** Returns whether the message is complete; the array holds at least what it held before. */
     boolean isComplete(byte[] in, int end) throws WireFormatException {
       while (awaited != Awaited.NOTHING && pass(in, end)) {}
       return awaited == Awaited.NOTHING;

@@ -21,7 +21,7 @@ record FailoverPolicy(long staleNanos, List<String> order) {
         config.failoverOrder().isEmpty() ? order : config.failoverOrder());
   }
 
-  /** Whether a copy of this age would exceed the stale time before the next tick. */
+  /** Returns whether a copy of this age would exceed the stale time before the next tick. */
   boolean expires(long ageNanos) {
     return ageNanos + WanLimits.TICK_NANOS > staleNanos;
   }

@@ -210,12 +210,12 @@ public final class LanPool {
     return tags;
   }
 
-  /** Whether a member announces a WAN port. */
+  /** Returns whether a member announces a WAN port. */
   public static boolean isCandidate(Member member) {
     return member.tags().containsKey(PORT);
   }
 
-  /** Whether {@link #tags} can have this key. */
+  /** Returns whether {@link #tags} can have this key. */
   public static boolean isWanTag(String key) {
     return key.startsWith(PREFIX);
   }
@@ -290,7 +290,7 @@ public final class LanPool {
     return totals.up();
   }
 
-  /** Whether a member that has not left is a candidate. */
+  /** Returns whether a member that has not left is a candidate. */
   boolean hasCandidate() {
     return totals.candidates() > 0;
   }
@@ -352,12 +352,12 @@ public final class LanPool {
     return unlinked;
   }
 
-  /** Whether the local member is leaving, or has left. */
+  /** Returns whether the local member is leaving, or has left. */
   boolean isLeaving() {
     return leaving;
   }
 
-  /** Whether all members are leaving or have left. A failed one may only be cut off. */
+  /** Returns whether all members are leaving or have left. A failed one may only be cut off. */
   boolean isDissolved() {
     return totals.staying() == 0;
   }

@@ -57,7 +57,7 @@ final class Links {
     dialer.dial();
   }
 
-  /** Whether a join address may lead to a datacenter. */
+  /** Returns whether a join address may lead to a datacenter. */
   boolean expectsLink() {
     return dialer.expectsLink();
   }
@@ -177,7 +177,7 @@ final class Links {
 
   // Closing.
 
-  /** Whether a gateway has the name of the local datacenter, but is of another pool. */
+  /** Returns whether a gateway has the name of the local datacenter, but is of another pool. */
   boolean isConflict(Hop gateway) {
     return gateway.datacenter().equals(state.pool.datacenter())
         && !state.pool.contains(gateway.id());

@@ -73,7 +73,7 @@ final class Routes {
         .toList();
   }
 
-  /** Whether the local datacenter refuses this one, or the other way round. */
+  /** Returns whether the local datacenter refuses this one, or the other way round. */
   boolean isUnlinked(Route route) {
     return state.pool.unlinked().contains(route.datacenter())
         || route.pool().unlinked().contains(state.pool.datacenter());
@@ -375,9 +375,8 @@ final class Routes {
   /**
    * Sends the routes that a peer needs immediately.
    *
-   * @param heartbeat also sends one route whose round trip or size has changed. Sending only one
-   *     means that the traffic of a link does not grow with the joins and leaves in all other
-   *     datacenters
+   * @param heartbeat also sends one route with a minor change. Sending only one means that the
+   *     traffic of a link does not grow with the joins and leaves in all other datacenters
    */
   void announce(Link link, boolean heartbeat) {
     if (!state.serving || !link.takesRoutes()) {

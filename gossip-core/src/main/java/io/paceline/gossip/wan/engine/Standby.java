@@ -44,17 +44,17 @@ final class Standby {
     this.ineligibleNanos = state.nowNanos;
   }
 
-  /** Whether the local member should serve. */
+  /** Returns whether the local member should serve. */
   boolean isActive() {
     return active;
   }
 
-  /** Whether the local member tries to reach the missing datacenters. */
+  /** Returns whether the local member tries to reach the missing datacenters. */
   boolean isProbing() {
     return !active && isEligible() && state.since(ineligibleNanos) >= MISSED_NANOS;
   }
 
-  /** Whether the pool should have a route to a datacenter, and has had none for a while. */
+  /** Returns whether the pool should have a route to a datacenter, and has had none for a while. */
   boolean isMissing(String datacenter) {
     Destination known = routes.destinations().get(datacenter);
     return !datacenter.equals(state.pool.datacenter())
@@ -105,8 +105,8 @@ final class Standby {
   }
 
   /**
-   * Returns whether the route's gateway takes precedence. If two standbys serve, the one with the
-   * lower ID stays.
+   * Returns whether the route's gateway takes precedence over the local one. An elected gateway
+   * does, and so does a standby with a lower ID.
    */
   private boolean outranksThisGateway(Route route) {
     return route.path().stream()

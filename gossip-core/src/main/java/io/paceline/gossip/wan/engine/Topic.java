@@ -99,12 +99,12 @@ final class Topic {
     return hasCopy;
   }
 
-  /** Whether the copy would exceed the memory for its datacenter. */
+  /** Returns whether the copy would exceed the memory for its datacenter. */
   boolean isRejected() {
     return rejectedNanos.isPresent();
   }
 
-  /** Whether there has been a response, or there is none to wait for. */
+  /** Returns whether there has been a response, or there is none to wait for. */
   boolean isSettled() {
     return hadResponse || !pending;
   }

@@ -7,7 +7,9 @@ public interface WanStream {
   /** Queues a message, even while the stream is still connecting. A closed stream ignores it. */
   void send(Bytes message);
 
-  /** Whether the peer has presented a certificate with exactly this DNS name, in any case. */
+  /**
+   * Returns whether the peer has presented a certificate with exactly this DNS name, in any case.
+   */
   default boolean isCertifiedAs(String name) {
     return false;
   }

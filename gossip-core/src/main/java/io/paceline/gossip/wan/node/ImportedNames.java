@@ -83,8 +83,8 @@ final class ImportedNames {
   }
 
   /**
-   * Evicts names without instances, so that queries for random names cannot displace a service that
-   * may have to fail over.
+   * Evicts old names, but only those without instances, so that queries for random names cannot
+   * displace a service that may have to fail over.
    */
   private void evict() {
     for (int i = 0; i < EVICTION_SCAN && queried.size() > EVICTION_SIZE; i++) {

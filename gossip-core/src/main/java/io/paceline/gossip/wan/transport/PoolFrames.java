@@ -46,7 +46,9 @@ final class PoolFrames {
     peerChallenge = OptionalLong.of(ByteBuffer.wrap(frame).getLong());
   }
 
-  /** Whether the peer's challenge has arrived, so that frames can be sealed and unsealed. */
+  /**
+   * Returns whether the peer's challenge has arrived, so that frames can be sealed and unsealed.
+   */
   boolean isReady() {
     return peerChallenge.isPresent();
   }

@@ -182,7 +182,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
 
   private void onChallenge(Channel from, byte[] frame) throws WireFormatException {
     poolFrames.onChallenge(frame);
-    if (admitted) { // dialled: its own challenge came first
+    if (admitted) { // dialed: its own challenge came first
       sendEarly();
     } else {
       write(from, poolFrames.challenge());
