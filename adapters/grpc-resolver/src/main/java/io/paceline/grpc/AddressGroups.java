@@ -5,7 +5,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.Selection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,28 +12,37 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a selection into gRPC's addresses: one group for each instance. Blocks if an instance's
- * address is a host name.
+ * Turns instances into gRPC's addresses, one group for each, and notes those that have none. Blocks
+ * if an instance's address is a host name. Not thread-safe.
  */
 final class AddressGroups {
   private static final Logger LOG = LoggerFactory.getLogger(AddressGroups.class);
 
-  private AddressGroups() {}
+  private final List<ServiceEntry> unresolved = new ArrayList<>();
 
-  static List<EquivalentAddressGroup> of(Selection selection) {
-    List<EquivalentAddressGroup> groups = new ArrayList<>(selection.size());
-    for (int i = 0; i < selection.size(); i++) {
-      ServiceEntry entry = selection.entries().get(i);
+  /** Returns the groups of the instances. The function gives the share of each by its index. */
+  List<EquivalentAddressGroup> of(List<ServiceEntry> entries, IntToDoubleFunction shares) {
+    List<EquivalentAddressGroup> groups = new ArrayList<>(entries.size());
+    for (int i = 0; i < entries.size(); i++) {
+      ServiceEntry entry = entries.get(i);
       List<SocketAddress> addresses = addresses(entry);
-      if (!addresses.isEmpty()) {
-        groups.add(new EquivalentAddressGroup(addresses, attributes(entry, selection.share(i))));
+      if (addresses.isEmpty()) {
+        unresolved.add(entry);
+      } else {
+        groups.add(
+            new EquivalentAddressGroup(addresses, attributes(entry, shares.applyAsDouble(i))));
       }
     }
     return groups;
+  }
+
+  List<ServiceEntry> unresolved() {
+    return List.copyOf(unresolved);
   }
 
   /** A host name may resolve to several addresses, which all belong to one server. */

@@ -9,8 +9,10 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.selection.NoInstanceException;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.grpc.ChooserLoadBalancer.Source;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Watches one service for one channel. The channel gets a new address list when the service
@@ -31,9 +35,12 @@ import org.jspecify.annotations.Nullable;
  * is called in the channel's synchronization context, which also guards the second group of fields.
  */
 final class CatalogNameResolver extends NameResolver {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogNameResolver.class);
+
   private final String service;
   private final ServiceCatalog catalog;
   private final ServiceChooser chooser;
+  private final ChannelChooser channelChooser;
   private final Scheduling scheduling;
   private final Object lookLock = new Object();
   private volatile Selection resolved = Selection.EMPTY;
@@ -42,19 +49,22 @@ final class CatalogNameResolver extends NameResolver {
   private @Nullable Listener2 listener;
   private List<Subscription> watches = List.of();
   private @Nullable ScheduledFuture<?> nextRefresh;
+  private boolean hasWarned;
   private boolean shutdown;
 
   CatalogNameResolver(
-      String service, ServiceCatalog catalog, ServiceChooser chooser, Scheduling scheduling) {
+      String service, ServiceCatalog catalog, ChannelChooser chooser, Scheduling scheduling) {
     this.service = service;
     this.catalog = catalog;
-    this.chooser = chooser;
+    this.chooser = chooser.chooser;
+    this.channelChooser = chooser;
     this.scheduling = scheduling;
   }
 
+  /** TLS verifies this name, unless the channel overrides it. It must be valid in a URI. */
   @Override
   public String getServiceAuthority() {
-    return service;
+    return service.replaceAll("[^\\w.-]", "-");
   }
 
   @Override
@@ -117,35 +127,45 @@ final class CatalogNameResolver extends NameResolver {
       return;
     }
     resolved = selection;
-    List<EquivalentAddressGroup> groups = AddressGroups.of(selection);
+    AddressGroups addresses = new AddressGroups();
+    List<EquivalentAddressGroup> groups = addresses.of(selection.entries(), selection::share);
+    List<EquivalentAddressGroup> requested = addresses.of(channelChooser.requested(), i -> 1);
+    Source source = new Source(channelChooser, selection, requested, addresses.unresolved());
     StatusOr<List<EquivalentAddressGroup>> answer =
         groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
-    scheduling.channel().executeLater(() -> notifyListener(selection, answer));
+    scheduling.channel().executeLater(() -> notifyListener(source, answer));
   }
 
-  private void notifyListener(Selection selection, StatusOr<List<EquivalentAddressGroup>> answer) {
+  private void notifyListener(Source source, StatusOr<List<EquivalentAddressGroup>> answer) {
     if (shutdown || listener == null) {
       return;
     }
-    Attributes attributes =
-        Attributes.newBuilder()
-            .set(
-                ChooserLoadBalancer.SOURCE,
-                new ChooserLoadBalancer.Source(chooser, catalog, selection))
-            .build();
+    Attributes attributes = Attributes.newBuilder().set(ChooserLoadBalancer.SOURCE, source).build();
     listener.onResult2(
         ResolutionResult.newBuilder()
             .setAddressesOrError(answer)
             .setAttributes(attributes)
             .build());
-    scheduleRefresh(selection.validUntil());
+    if (answer.hasValue() && !channelChooser.isInUse() && !hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "the channel to {} does not use the load balancing policy \"paceline\", so it ejects no"
+              + " instance and ignores the routing of calls; call"
+              + " defaultLoadBalancingPolicy(\"paceline\") on its builder",
+          service);
+    }
+    scheduleRefresh(source.selection().validUntil());
   }
 
   private Status unavailable(Selection selection) {
-    return Status.UNAVAILABLE.withDescription(
-        selection.isEmpty()
-            ? chooser.noInstance().getMessage()
-            : "could not resolve the address of any instance of " + service);
+    if (!selection.isEmpty()) {
+      return Status.UNAVAILABLE.withDescription(
+          "could not resolve the address of any instance of " + service);
+    }
+    NoInstanceException reason = chooser.noInstance();
+    reason.setStackTrace(
+        new StackTraceElement[0]); // gRPC logs it, and it would show only the watch
+    return Status.UNAVAILABLE.withDescription(reason.getMessage()).withCause(reason);
   }
 
   private void scheduleRefresh(Optional<Instant> validUntil) {

@@ -1,50 +1,67 @@
 package io.paceline.grpc;
 
-import io.grpc.LoadBalancer.Helper;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
-import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A service's chooser as a channel uses it. It tells the resolver of ejections, and has no
- * instances once the catalog is closed: an exception on gRPC's threads would break the calls that
- * are under way while an application stops. Safe for use by many threads.
+ * A service's chooser as one channel uses it. The channel's resolver passes it to the load
+ * balancer, and so learns which further instances the calls need. Safe for use by many threads.
  */
 final class ChannelChooser {
-  private final ServiceChooser chooser;
+  final ServiceChooser chooser;
+
+  /** How long calls wait for a handshake before its instance is ejected. */
+  final Duration failoverTime;
+
   private final ServiceCatalog catalog;
-  private final Helper helper;
 
-  /** The selection that the resolver knows, or has been asked to read. */
-  private final AtomicReference<Selection> resolved;
+  /** Instances that the filter of a call has needed, such as a canary in another zone. */
+  private final Set<InstanceKey> requested = ConcurrentHashMap.newKeySet();
 
-  ChannelChooser(
-      ServiceChooser chooser, ServiceCatalog catalog, Selection resolved, Helper helper) {
+  private volatile boolean isInUse;
+
+  ChannelChooser(ServiceChooser chooser, ServiceCatalog catalog, Duration failoverTime) {
     this.chooser = chooser;
     this.catalog = catalog;
-    this.resolved = new AtomicReference<>(resolved);
-    this.helper = helper;
+    this.failoverTime = failoverTime;
   }
 
-  Optional<Chosen> choose(Predicate<ServiceEntry> isUsable) {
-    try {
-      Optional<Chosen> chosen = chooser.choose(Routing.DEFAULT, isUsable);
-      if (chosen.isEmpty()) {
-        refreshIfChanged(); // another user of the chooser may have ejected the connected instances
-      }
-      return chosen;
-    } catch (IllegalStateException closed) {
-      return Optional.empty();
-    }
+  /** Records that the channel has the policy {@code paceline}. */
+  void markInUse() {
+    isInUse = true;
   }
+
+  boolean isInUse() {
+    return isInUse;
+  }
+
+  /** Asks for a lasting connection to the instance. Returns whether that is new. */
+  boolean request(InstanceKey instance) {
+    return requested.add(instance);
+  }
+
+  /** Returns the requested instances, and forgets those that are no longer eligible. */
+  List<ServiceEntry> requested() {
+    List<ServiceEntry> eligible = new ArrayList<>();
+    for (InstanceKey instance : requested) {
+      if (!eligible.addAll(chooser.selection(Routing.only(instance::matches)).entries())) {
+        requested.remove(instance);
+      }
+    }
+    return eligible;
+  }
+
+  // These methods do not throw once the catalog is closed. An exception on gRPC's threads would
+  // break the calls that are under way while an application stops.
 
   Selection selection() {
     try {
@@ -54,47 +71,30 @@ final class ChannelChooser {
     }
   }
 
+  /** Reports that the instance accepts no connection. Returns whether that has ejected it. */
+  boolean reportFailure(ServiceEntry entry) {
+    try {
+      boolean wasEjected = chooser.isEjected(entry);
+      chooser
+          .choose(Routing.only(InstanceKey.of(entry)::matches))
+          .ifPresent(chosen -> chosen.begin().end(CallOutcome.CONNECT_FAILURE));
+      return !wasEjected && chooser.isEjected(entry);
+    } catch (IllegalStateException closed) {
+      return false;
+    }
+  }
+
   /**
    * Returns whether an instance of an earlier selection is unchanged, and neither draining nor
    * ejected. It may have left the selection all the same, in favour of a nearer one.
    */
   boolean isStillEligible(ServiceEntry entry) {
     try {
-      return !isWithdrawn(entry)
+      return !catalog.lookup(entry.instance().service(), entry::equals).isEmpty()
           && entry.instance().drainingUntil().isEmpty()
           && !chooser.isEjected(entry);
     } catch (IllegalStateException closed) {
       return false;
-    }
-  }
-
-  /**
-   * Returns whether an instance of an earlier selection has changed or is gone. After the catalog
-   * is closed, none is, so that an application can finish its calls.
-   */
-  boolean isWithdrawn(ServiceEntry entry) {
-    try {
-      return catalog.lookup(entry.instance().service(), entry::equals).isEmpty();
-    } catch (IllegalStateException closed) {
-      return false;
-    }
-  }
-
-  void end(CallAttempt attempt, CallOutcome outcome) {
-    attempt.end(outcome);
-    refreshIfChanged();
-  }
-
-  void end(CallAttempt attempt, int httpStatus) {
-    attempt.end(httpStatus);
-    refreshIfChanged();
-  }
-
-  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
-  private void refreshIfChanged() {
-    Selection now = selection();
-    if (resolved.getAndSet(now) != now) {
-      helper.getSynchronizationContext().execute(helper::refreshNameResolution);
     }
   }
 }

@@ -7,22 +7,24 @@ import static io.grpc.ConnectivityState.TRANSIENT_FAILURE;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Attributes;
+import io.grpc.ConnectivityState;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext.ScheduledHandle;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.grpc.ChooserPicker.InstanceKey;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +43,17 @@ final class ChooserLoadBalancer extends LoadBalancer {
    */
 
   /**
-   * How long the selected instances may all be connecting before they are ejected. gRPC itself
-   * waits for a handshake indefinitely. This is the failover timer of gRFC A56, but shorter than
-   * the usual deadline of a call.
+   * The resolver's result.
+   *
+   * @param selection the one that the addresses were made from
+   * @param requested the addresses of the instances that the filters of calls have needed
+   * @param unresolved the instances whose host names have no address
    */
-  private static final long FAILOVER_MILLIS = 1_000;
-
-  /** The chooser, its catalog, and the selection that the addresses were made from. */
-  record Source(ServiceChooser chooser, ServiceCatalog catalog, Selection selection) {}
+  record Source(
+      ChannelChooser chooser,
+      Selection selection,
+      List<EquivalentAddressGroup> requested,
+      List<ServiceEntry> unresolved) {}
 
   /** In the attributes of a resolution result. */
   static final Attributes.Key<Source> SOURCE = Attributes.Key.create("io.paceline.source");
@@ -57,6 +62,9 @@ final class ChooserLoadBalancer extends LoadBalancer {
   static final Attributes.Key<ServiceEntry> ENTRY = Attributes.Key.create("io.paceline.entry");
 
   static final class Provider extends LoadBalancerProvider {
+    /** Registering it again has no effect. */
+    static final Provider INSTANCE = new Provider();
+
     private static final int PRIORITY = 5; // gRPC's default; no other provider has this name
 
     @Override
@@ -85,7 +93,13 @@ final class ChooserLoadBalancer extends LoadBalancer {
     ServiceEntry entry;
 
     /** False once it has left the resolver's addresses. */
-    boolean isSelected = true;
+    boolean isSelected;
+
+    /** Whether the filter of a call has needed it. */
+    boolean isRequested;
+
+    /** Whether a call waits for its handshake. */
+    boolean isAwaited;
 
     /** A failure stays until the subchannel is ready, as in gRPC's own policies (gRFC A62). */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
@@ -111,8 +125,11 @@ final class ChooserLoadBalancer extends LoadBalancer {
   private final Helper helper;
   private final Map<InstanceKey, Endpoint> endpoints = new LinkedHashMap<>();
   private @Nullable ChannelChooser chooser;
-  private Selection resolved = Selection.EMPTY;
+  private List<ServiceEntry> unresolved = List.of();
   private @Nullable ScheduledHandle failover;
+
+  /** The selection that the resolver knows, or has been asked to read. Used by any thread. */
+  private final AtomicReference<Selection> resolved = new AtomicReference<>(Selection.EMPTY);
 
   /** Why the resolver has no addresses; OK while it has some. */
   private Status resolution = Status.OK;
@@ -131,28 +148,37 @@ final class ChooserLoadBalancer extends LoadBalancer {
       handleNameResolutionError(error);
       return error;
     }
-    chooser = new ChannelChooser(given.chooser, given.catalog, given.selection, helper);
-    resolved = given.selection;
+    chooser = given.chooser;
+    chooser.markInUse();
+    resolved.set(given.selection);
+    unresolved = given.unresolved;
     resolution = Status.OK;
-    endpoints.values().forEach(endpoint -> endpoint.isSelected = false);
-    for (EquivalentAddressGroup group : result.getAddresses()) {
-      ServiceEntry entry = requireNonNull(group.getAttributes().get(ENTRY));
-      InstanceKey key = InstanceKey.of(entry);
-      Endpoint known = endpoints.get(key);
-      if (known != null && isReusable(known, group, entry)) {
-        known.entry = entry;
-        known.isSelected = true;
-      } else {
-        if (known != null) {
-          known.subchannel.shutdown();
-        }
-        endpoints.put(key, connect(group, entry));
-      }
+    for (Endpoint endpoint : endpoints.values()) {
+      endpoint.isSelected = false;
+      endpoint.isRequested = false;
     }
+    result.getAddresses().forEach(group -> endpointFor(group).isSelected = true);
+    given.requested.forEach(group -> endpointFor(group).isRequested = true);
     // An ejection may have ended although its instance still accepts no connection.
     endpoints.values().stream().filter(Endpoint::isFailing).forEach(this::reportFailure);
     publish();
     return Status.OK;
+  }
+
+  private Endpoint endpointFor(EquivalentAddressGroup group) {
+    ServiceEntry entry = requireNonNull(group.getAttributes().get(ENTRY));
+    InstanceKey key = InstanceKey.of(entry);
+    Endpoint known = endpoints.get(key);
+    if (known != null && isReusable(known, group, entry)) {
+      known.entry = entry;
+      return known;
+    }
+    if (known != null) {
+      known.subchannel.shutdown();
+    }
+    Endpoint endpoint = connect(group, entry);
+    endpoints.put(key, endpoint);
+    return endpoint;
   }
 
   /** Only connections to eligible instances stay, such as one whose host name does not resolve. */
@@ -165,7 +191,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   @Override
   public void shutdown() {
     drop(endpoint -> true);
-    setFailoverTimer(false);
+    updateFailoverTimer();
   }
 
   /** A failing instance that has changed may have restarted, so it does not wait for a back-off. */
@@ -191,6 +217,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     if (!endpoint.isFailing() || state.getState() == READY) {
       endpoint.state = state;
     }
+    endpoint.isAwaited &= endpoint.isConnecting();
     if (state.getState() == IDLE) {
       endpoint.subchannel.requestConnection();
     } else if (state.getState() == TRANSIENT_FAILURE) {
@@ -202,55 +229,83 @@ final class ChooserLoadBalancer extends LoadBalancer {
 
   private void reportFailure(Endpoint endpoint) {
     ChannelChooser current = requireNonNull(chooser);
-    current
-        .choose(endpoint.entry::equals)
-        .ifPresent(chosen -> current.end(chosen.begin(), CallOutcome.CONNECT_FAILURE));
+    if (current.reportFailure(endpoint.entry)) {
+      refreshIfChanged(current);
+    }
+  }
+
+  /** Runs on any thread. */
+  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
+  private void refreshIfChanged(ChannelChooser current) {
+    Selection now = current.selection();
+    if (resolved.getAndSet(now) != now) {
+      helper.getSynchronizationContext().execute(helper::refreshNameResolution);
+    }
   }
 
   private void publish() {
-    boolean isServed = endpoints.values().stream().anyMatch(it -> it.isSelected && it.isReady());
     if (resolution.isOk()) {
-      drop(endpoint -> !endpoint.isSelected && (isServed || !canStandIn(endpoint)));
+      boolean isServed = isServed();
+      drop(it -> !it.isSelected && !it.isRequested && (isServed || !canStandIn(it)));
     } else {
       drop(endpoint -> !canStandIn(endpoint));
     }
-    Map<InstanceKey, ChooserPicker.Connection> ready = new HashMap<>();
-    Status failure = resolution;
-    boolean isConnecting = false;
-    for (Endpoint endpoint : endpoints.values()) {
-      if (endpoint.isReady()) {
-        ready.put(
-            InstanceKey.of(endpoint.entry),
-            new ChooserPicker.Connection(endpoint.entry, endpoint.subchannel));
-      } else if (endpoint.isFailing()) {
-        failure = endpoint.state.getStatus();
-      } else {
-        isConnecting = true;
-      }
-    }
-    setFailoverTimer(isConnecting && !isServed);
-    if (!ready.isEmpty()) {
-      helper.updateBalancingState(READY, new ChooserPicker(requireNonNull(chooser), ready));
-    } else if (isConnecting || isAboutToChange()) {
-      helper.updateBalancingState(CONNECTING, new FixedResultPicker(PickResult.withNoResult()));
-    } else {
+    updateFailoverTimer();
+    if (chooser == null || (!resolution.isOk() && endpoints.isEmpty())) {
       helper.updateBalancingState(
-          TRANSIENT_FAILURE, new FixedResultPicker(PickResult.withError(failure)));
+          TRANSIENT_FAILURE, new FixedResultPicker(PickResult.withError(resolution)));
+      return;
     }
+    Map<InstanceKey, ChooserPicker.Connection> ready = new HashMap<>();
+    Map<InstanceKey, Status> failing = new HashMap<>();
+    Set<InstanceKey> connecting = new HashSet<>();
+    for (ServiceEntry entry : unresolved) {
+      failing.put(
+          InstanceKey.of(entry),
+          Status.UNAVAILABLE.withDescription("could not resolve " + entry.address()));
+    }
+    endpoints.forEach(
+        (key, endpoint) -> {
+          if (endpoint.isReady()) {
+            ready.put(key, new ChooserPicker.Connection(endpoint.entry, endpoint.subchannel));
+          } else if (endpoint.isFailing()) {
+            failing.put(key, endpoint.state.getStatus());
+          } else {
+            connecting.add(key);
+          }
+        });
+    ConnectivityState unready = connecting.isEmpty() ? TRANSIENT_FAILURE : CONNECTING;
+    helper.updateBalancingState(
+        ready.isEmpty() ? unready : READY,
+        new ChooserPicker(chooser, new PickerRequests(chooser), ready, failing, connecting));
+  }
+
+  private boolean isServed() {
+    return endpoints.values().stream().anyMatch(it -> it.isSelected && it.isReady());
   }
 
   private boolean canStandIn(Endpoint endpoint) {
     return endpoint.isReady() && requireNonNull(chooser).isStillEligible(endpoint.entry);
   }
 
-  private void setFailoverTimer(boolean shouldRun) {
+  /** Returns the endpoints whose handshakes keep calls from the instances that they should use. */
+  private List<Endpoint> overdue() {
+    boolean isServed = isServed();
+    return endpoints.values().stream()
+        .filter(it -> it.isConnecting() && (it.isAwaited || (it.isSelected && !isServed)))
+        .toList();
+  }
+
+  /** gRPC itself waits for a handshake indefinitely. This is the failover timer of gRFC A56. */
+  private void updateFailoverTimer() {
+    boolean shouldRun = !overdue().isEmpty();
     if (shouldRun && failover == null) {
       failover =
           helper
               .getSynchronizationContext()
               .schedule(
                   this::onFailoverTimer,
-                  FAILOVER_MILLIS,
+                  requireNonNull(chooser).failoverTime.toMillis(),
                   TimeUnit.MILLISECONDS,
                   helper.getScheduledExecutorService());
     } else if (!shouldRun && failover != null) {
@@ -262,7 +317,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
   /** If there are no other instances, these stay selected, and their handshakes go on. */
   private void onFailoverTimer() {
     failover = null;
-    endpoints.values().stream().filter(Endpoint::isConnecting).forEach(this::reportFailure);
+    for (Endpoint endpoint : overdue()) {
+      endpoint.isAwaited = false; // a call that still waits says so to the next picker
+      reportFailure(endpoint);
+    }
     publish();
   }
 
@@ -276,12 +334,43 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /**
-   * Whether the resolver is about to deliver other instances, as it does those of another zone
-   * after an ejection. Calls then wait instead of failing.
-   */
-  private boolean isAboutToChange() {
-    return resolution.isOk()
-        && !resolved.entries().containsAll(requireNonNull(chooser).selection().entries());
+  /** Runs on the threads of calls. */
+  private final class PickerRequests implements ChooserPicker.Requests {
+    private final ChannelChooser current;
+
+    PickerRequests(ChannelChooser current) {
+      this.current = current;
+    }
+
+    @Override
+    public void refreshIfChanged() {
+      ChooserLoadBalancer.this.refreshIfChanged(current);
+    }
+
+    @Override
+    public void connect(List<ServiceEntry> instances) {
+      boolean isNew = false;
+      for (ServiceEntry instance : instances) {
+        isNew |= current.request(InstanceKey.of(instance));
+      }
+      if (isNew) {
+        helper.getSynchronizationContext().execute(helper::refreshNameResolution);
+      }
+    }
+
+    @Override
+    public void await(List<ServiceEntry> instances) {
+      helper.getSynchronizationContext().execute(() -> markAwaited(instances));
+    }
+
+    private void markAwaited(List<ServiceEntry> instances) {
+      for (ServiceEntry instance : instances) {
+        Endpoint endpoint = endpoints.get(InstanceKey.of(instance));
+        if (endpoint != null && endpoint.isConnecting()) {
+          endpoint.isAwaited = true;
+        }
+      }
+      updateFailoverTimer();
+    }
   }
 }

@@ -16,44 +16,143 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a chooser pick among the ready subchannels, and reports the unary calls to it. Streams are
+ * Lets a chooser pick the subchannel of each call, and reports the unary calls to it. Streams are
  * not reported: a quiet one, or one that ends at its deadline, is no sign of a fault. Safe for use
  * by many threads.
  */
 final class ChooserPicker extends SubchannelPicker {
-  /** What a subchannel connects to. */
-  record InstanceKey(String datacenter, String node, String id) {
-    static InstanceKey of(ServiceEntry entry) {
-      return new InstanceKey(entry.node().datacenter(), entry.node().name(), entry.instance().id());
-    }
+  /** What a picker asks of its load balancer. Each request may lead to a new picker. */
+  interface Requests {
+    /** Calls may have changed the chooser's selection. */
+    void refreshIfChanged();
+
+    /** The filter of a call needs these instances, which have no subchannel. */
+    void connect(List<ServiceEntry> instances);
+
+    /** A call waits for the handshake with one of these instances. */
+    void await(List<ServiceEntry> instances);
   }
 
   /** A ready subchannel, and its instance as the resolver delivered it. */
   record Connection(ServiceEntry entry, Subchannel subchannel) {}
 
-  private final ChannelChooser chooser;
+  private final ChannelChooser channel;
+  private final ServiceChooser chooser;
+  private final Requests balancer;
   private final Map<InstanceKey, Connection> ready;
+  private final Map<InstanceKey, Status> failing;
+  private final Set<InstanceKey> connecting;
 
-  /**
-   * @param ready not empty
-   */
-  ChooserPicker(ChannelChooser chooser, Map<InstanceKey, Connection> ready) {
-    this.chooser = chooser;
+  ChooserPicker(
+      ChannelChooser channel,
+      Requests balancer,
+      Map<InstanceKey, Connection> ready,
+      Map<InstanceKey, Status> failing,
+      Set<InstanceKey> connecting) {
+    this.channel = channel;
+    this.chooser = channel.chooser;
+    this.balancer = balancer;
     this.ready = Map.copyOf(ready);
+    this.failing = Map.copyOf(failing);
+    this.connecting = Set.copyOf(connecting);
   }
 
+  /** An exception would end the channel. It comes from a closed catalog, or a call's filter. */
   @Override
   public PickResult pickSubchannel(PickSubchannelArgs call) {
-    Chosen chosen = chooser.choose(entry -> ready.containsKey(InstanceKey.of(entry))).orElse(null);
-    if (chosen == null) {
-      return anyRegistered();
+    Routing routing = call.getCallOptions().getOption(PacelineNameResolverProvider.ROUTING);
+    try {
+      return pick(call, routing);
+    } catch (RuntimeException e) {
+      // While an application stops, its calls go on over the open connections.
+      return routing.hasFilter() || ready.isEmpty()
+          ? PickResult.withDrop(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e))
+          : anyOf(List.copyOf(ready.values()));
     }
+  }
+
+  private PickResult pick(PickSubchannelArgs call, Routing routing) {
+    if (routing.hasFilter()) {
+      connectAll(chooser.selection(routing));
+    }
+    // A key waits for the handshake with its instance. Other calls take one that is connected.
+    Chosen chosen =
+        chooser.choose(routing, routing.hasKey() ? this::mayConnect : this::isReady).orElse(null);
+    if (chosen != null && isReady(chosen.entry())) {
+      return send(call, chosen);
+    }
+    balancer.refreshIfChanged(); // another user of the chooser may have ejected an instance
+    if (chosen != null) {
+      return waitFor(List.of(chosen.entry()));
+    }
+
+    List<ServiceEntry> selected = chooser.selection(routing).entries();
+    if (selected.isEmpty()) {
+      NoInstanceException reason = chooser.noInstance(routing);
+      return PickResult.withError(
+          Status.UNAVAILABLE.withDescription(reason.getMessage()).withCause(reason));
+    }
+    // An eligible instance that has only left the selection is better than a wait.
+    List<Connection> standIns =
+        routing.hasFilter() || routing.hasKey()
+            ? List.of()
+            : ready.values().stream().filter(it -> channel.isStillEligible(it.entry)).toList();
+    if (!standIns.isEmpty()) {
+      return anyOf(standIns);
+    }
+    if (selected.stream().anyMatch(this::mayConnect)) {
+      return waitFor(selected);
+    }
+    // All are failing. If the ejection of one has just ended, a new one makes way for others.
+    for (ServiceEntry entry : selected) {
+      if (!chooser.isEjected(entry) && channel.reportFailure(entry)) {
+        return pick(call, routing);
+      }
+    }
+    return PickResult.withError(requireNonNull(failing.get(InstanceKey.of(selected.get(0)))));
+  }
+
+  private boolean isReady(ServiceEntry entry) {
+    return ready.containsKey(InstanceKey.of(entry));
+  }
+
+  private boolean mayConnect(ServiceEntry entry) {
+    return !failing.containsKey(InstanceKey.of(entry));
+  }
+
+  private void connectAll(Selection selection) {
+    List<ServiceEntry> missing =
+        selection.entries().stream()
+            .filter(
+                it -> !isReady(it) && mayConnect(it) && !connecting.contains(InstanceKey.of(it)))
+            .toList();
+    if (!missing.isEmpty()) {
+      balancer.connect(missing);
+    }
+  }
+
+  private PickResult waitFor(List<ServiceEntry> instances) {
+    balancer.await(instances);
+    return PickResult.withNoResult();
+  }
+
+  private static PickResult anyOf(List<Connection> connections) {
+    int index = ThreadLocalRandom.current().nextInt(connections.size());
+    return PickResult.withSubchannel(connections.get(index).subchannel);
+  }
+
+  private PickResult send(PickSubchannelArgs call, Chosen chosen) {
     Subchannel subchannel = requireNonNull(ready.get(InstanceKey.of(chosen.entry()))).subchannel;
     if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
       return PickResult.withSubchannel(subchannel);
@@ -68,19 +167,6 @@ final class ChooserPicker extends SubchannelPicker {
             return new AttemptTracer(chosen.begin(), info.getCallOptions().getDeadline());
           }
         });
-  }
-
-  /**
-   * No selected instance is connected. A connection to an ejected or distant one is better than
-   * none. If all were withdrawn, the call waits for the resolver, which is about to report that.
-   */
-  private PickResult anyRegistered() {
-    List<Connection> left =
-        ready.values().stream().filter(it -> !chooser.isWithdrawn(it.entry)).toList();
-    return left.isEmpty()
-        ? PickResult.withNoResult()
-        : PickResult.withSubchannel(
-            left.get(ThreadLocalRandom.current().nextInt(left.size())).subchannel);
   }
 
   private static boolean hasExpired(@Nullable Deadline deadline) {
@@ -110,11 +196,12 @@ final class ChooserPicker extends SubchannelPicker {
     @Override
     public void streamClosed(Status status) {
       if (hasResponded) {
-        chooser.end(attempt, httpStatus(status.getCode()));
+        attempt.end(httpStatus(status.getCode()));
       } else { // at the deadline, the status of the stream may be CANCELLED
         boolean isLate = hasExpired(ownDeadline) || hasExpired(inheritedDeadline);
-        chooser.end(attempt, isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
+        attempt.end(isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
       }
+      balancer.refreshIfChanged();
     }
   }
 

@@ -1,14 +1,22 @@
 package io.paceline.grpc;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.grpc.CallOptions;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolver;
 import io.grpc.NameResolver.Args;
 import io.grpc.NameResolverProvider;
+import io.grpc.StatusOr;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.validation.RequiredLibraries;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -23,13 +31,20 @@ import org.jspecify.annotations.Nullable;
  *     .register(new PacelineNameResolverProvider(paceline.catalog()));
  * ManagedChannel channel =
  *     ManagedChannelBuilder.forTarget("paceline:///orders")
+ *         .defaultLoadBalancingPolicy("paceline")
  *         .usePlaintext()
  *         .build();
  * }</pre>
  *
- * <p>Such a channel uses the load balancing policy {@code paceline}, unless it names another one:
- * the service's chooser picks the instance of each call, and ejects those that fail. The channel
- * keeps its own service config, such as a retry policy.
+ * <p>With the load balancing policy {@code paceline}, the service's chooser picks the instance of
+ * each call, and ejects those that fail. The channel must name that policy itself, because a
+ * resolver could select it only by replacing the channel's service config and its retry policy.
+ *
+ * <p>Percent-encode a service's name that has other characters than a URI's path allows. TLS
+ * verifies the service's name, or the one that you pass to {@code overrideAuthority}.
+ *
+ * <p>It needs gRPC 1.69 or later. With an older one, the constructors throw an {@link
+ * IllegalStateException}.
  *
  * <p>The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
  */
@@ -37,17 +52,21 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   /** The scheme of targets, and the name of the load balancing policy. */
   public static final String SCHEME = "paceline";
 
+  /**
+   * The option that gives a single call a hash key or a filter: {@code stub.withOption(ROUTING,
+   * Routing.key(userId))}. It needs the policy {@code paceline}.
+   */
+  public static final CallOptions.Key<Routing> ROUTING =
+      CallOptions.Key.createWithDefault("io.paceline.routing", Routing.DEFAULT);
+
   private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
 
-  static {
-    // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
-    LoadBalancerRegistry policies = LoadBalancerRegistry.getDefaultRegistry();
-    policies.register(new ChooserLoadBalancer.Provider());
-    DefaultPolicy.registerIn(policies);
-  }
+  /** It is shorter than the usual deadline of a call. */
+  private static final Duration FAILOVER_TIME = Duration.ofSeconds(1);
 
   private final ServiceCatalog catalog;
   private final Function<String, ServiceChooser> choosers;
+  private final Duration failoverTime;
 
   /**
    * Uses the default policy. An instance that is critical or draining, or whose owner is suspected
@@ -68,8 +87,28 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
    */
   public PacelineNameResolverProvider(
       ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
-    this.catalog = catalog;
-    this.choosers = choosers;
+    this(catalog, choosers, FAILOVER_TIME);
+  }
+
+  PacelineNameResolverProvider(
+      ServiceCatalog catalog, Function<String, ServiceChooser> choosers, Duration failoverTime) {
+    requireSupportedVersion();
+    this.catalog = requireNonNull(catalog, "catalog");
+    this.choosers = requireNonNull(choosers, "choosers");
+    this.failoverTime = failoverTime;
+    // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
+    LoadBalancerRegistry.getDefaultRegistry().register(ChooserLoadBalancer.Provider.INSTANCE);
+  }
+
+  /** Otherwise the first call would fail with "Panic! This is a bug!". */
+  private static void requireSupportedVersion() {
+    if (!RequiredLibraries.isPresent(() -> StatusOr.class)) {
+      throw new IllegalStateException(
+          "grpc-resolver needs gRPC 1.69 or later, but the application has "
+              + requireNonNullElse(
+                  NameResolver.class.getPackage().getImplementationVersion(), "an older one")
+              + "; import io.grpc:grpc-bom 1.69.0 or later");
+    }
   }
 
   /** The target's path is the service name. Returns null for another scheme, as gRPC requires. */
@@ -84,7 +123,8 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
           "the target (" + target + ") must be paceline:///SERVICE, with three slashes");
     }
     String service = path.substring(1);
-    return new CatalogNameResolver(service, catalog, choosers.apply(service), Scheduling.of(args));
+    ChannelChooser chooser = new ChannelChooser(choosers.apply(service), catalog, failoverTime);
+    return new CatalogNameResolver(service, catalog, chooser, Scheduling.of(args));
   }
 
   @Override

@@ -9,10 +9,11 @@ import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,8 +22,8 @@ import io.grpc.Status;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.Strategy;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -102,22 +103,6 @@ class ChooserLoadBalancerTest {
     closers.forEach(Runnable::run);
   }
 
-  @Test
-  void a_frozen_instance_gets_one_call_before_any_deadline() throws Exception {
-    Backend frozen = instance("a");
-    instance("b");
-    instance("c");
-    instance("d");
-    awaitAnswers("a", "b", "c", "d");
-    frozen.fault = call -> {};
-    for (int i = 0; i < 100; i++) {
-      int lost = frozen.takenOver.get();
-      Future<String> call = WhoService.ask(channel, PATIENCE);
-      until(() -> call.isDone() || frozen.takenOver.get() > lost);
-    }
-    assertThat(frozen.takenOver).hasValue(1);
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_missed_deadline_ejects_until_the_back_off_ends_and_requests_a_probe(boolean isInherited)
@@ -151,19 +136,6 @@ class ChooserLoadBalancerTest {
       instance("b");
       assertThat(answers()).containsExactly("b");
     }
-  }
-
-  @Test
-  void calls_leave_the_zone_of_a_killed_instance_and_a_probe_is_requested() throws Exception {
-    chooser.zone("a");
-    channel = open(builder());
-    Backend near = instance("a");
-    awaitAnswers("a"); // a slow first handshake must not move the calls
-    instance("b");
-    assertThat(answers()).containsExactly("a");
-    near.server.shutdownNow().awaitTermination();
-    until(() -> catalog.probed().contains("a"));
-    assertThat(answers()).containsExactly("b");
   }
 
   @Test
@@ -205,21 +177,6 @@ class ChooserLoadBalancerTest {
     shared.choose().orElseThrow().begin().end(CallOutcome.NO_RESPONSE);
 
     until(() -> answers().equals(Set.of("b")));
-  }
-
-  @Test
-  void server_errors_in_a_row_eject() throws Exception {
-    chooser.strategy(Strategy.roundRobin()); // the default would avoid the instance even earlier
-    channel = open(builder());
-    Backend a = instance("a");
-    instance("b");
-    awaitAnswers("a", "b");
-    a.fault = call -> call.close(Status.INTERNAL, new Metadata());
-    for (int i = 0; i < 100; i++) {
-      Future<String> call = WhoService.ask(channel, PATIENCE);
-      until(call::isDone);
-    }
-    assertThat(a.takenOver).hasValue(5);
   }
 
   @Test
@@ -307,9 +264,39 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
-  void a_channel_with_another_target_keeps_the_default_policy_of_grpc() throws Exception {
-    String address = "127.0.0.1:" + new Backend("a", 0).server.getPort();
-    channel = open(Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()));
+  void the_default_policy_of_grpc_is_not_replaced() {
+    LoadBalancerProvider standard =
+        LoadBalancerRegistry.getDefaultRegistry().getProvider("pick_first");
+    assertThat(standard)
+        .extracting(it -> it.getClass().getName())
+        .asString()
+        .startsWith("io.grpc.");
+  }
+
+  @Test
+  void a_key_leaves_an_instance_that_completes_no_handshake() throws Exception {
+    instance("b");
+    awaitAnswers("b");
+    try (ServerSocket frozen = new ServerSocket(0)) {
+      register("a", frozen.getLocalPort());
+      for (int i = 0; i < 40; i++) {
+        assertThat(WhoService.ask(channel, "", PATIENCE, Routing.key("user-" + i)).get())
+            .isEqualTo("b");
+      }
+      assertThat(catalog.probed()).contains("a");
+    }
+  }
+
+  @Test
+  void a_filter_that_throws_fails_only_its_own_call() throws Exception {
+    instance("a");
+    Routing faulty =
+        Routing.only(
+            entry -> {
+              throw new IllegalArgumentException("a bug in the application");
+            });
+    assertThatThrownBy(WhoService.ask(channel, "", PATIENCE, faulty)::get)
+        .hasMessageContaining("a bug");
     assertThat(answers()).containsExactly("a");
   }
 
@@ -318,10 +305,9 @@ class ChooserLoadBalancerTest {
   }
 
   private ManagedChannelBuilder<?> builder(Function<String, ServiceChooser> choosers) {
-    NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(catalog.front(), choosers));
-    return Grpc.newChannelBuilder(
-        "paceline:///orders", InsecureChannelCredentials.create(), registry);
+    var resolver = new PacelineNameResolverProvider(catalog.front(), choosers);
+    return WhoService.channelTo(
+        "paceline:///orders", InsecureChannelCredentials.create(), resolver);
   }
 
   private ManagedChannel open(ManagedChannelBuilder<?> builder) {

@@ -8,7 +8,6 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -50,10 +49,9 @@ class GrpcFailoverTest {
   void start(TestCluster cluster) {
     this.cluster = cluster;
     client = cluster.start("client").paceline();
-    NameResolverRegistry registry = new NameResolverRegistry();
-    registry.register(new PacelineNameResolverProvider(client.catalog(), client::service));
+    var resolver = new PacelineNameResolverProvider(client.catalog(), client::service);
     channel =
-        Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create(), registry)
+        WhoService.channelTo("paceline:///orders", InsecureChannelCredentials.create(), resolver)
             .build();
     closers.add(0, channel::shutdownNow);
   }
@@ -114,14 +112,5 @@ class GrpcFailoverTest {
         .hasMessageContaining("no service orders");
     peer("a");
     awaitAnswers("a");
-  }
-
-  @Test
-  void the_last_instance_gets_no_call_after_it_is_withdrawn() throws Exception {
-    Peer a = peer("a");
-    awaitAnswers("a");
-    a.node().paceline().registry().deregister("orders").join(); // the server lives on
-    cluster.awaitConverged();
-    assertThatThrownBy(() -> WhoService.ask(channel)).hasMessageContaining("no service orders");
   }
 }

@@ -3,10 +3,14 @@ package io.paceline.grpc;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.paceline.catalog.selection.Routing;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class WhoService implements BindableService {
   private static final long DEADLINE_SECONDS = 30;
 
-  private static final MethodDescriptor<String, String> WHO =
+  static final MethodDescriptor<String, String> WHO =
       MethodDescriptor.<String, String>newBuilder()
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("paceline.test.Who/Ask")
@@ -42,8 +46,24 @@ final class WhoService implements BindableService {
 
   /** Starts a call with a deadline. */
   static Future<String> ask(Channel channel, Duration deadline) {
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline);
-    return ClientCalls.futureUnaryCall(channel.newCall(WHO, options), "");
+    return ask(channel, "", deadline, Routing.DEFAULT);
+  }
+
+  static Future<String> ask(Channel channel, String text, Duration deadline, Routing routing) {
+    CallOptions options =
+        CallOptions.DEFAULT
+            .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+            .withOption(PacelineNameResolverProvider.ROUTING, routing);
+    return ClientCalls.futureUnaryCall(channel.newCall(WHO, options), text);
+  }
+
+  /** Returns a builder with the policy {@code paceline}, without a resolver for the whole JVM. */
+  @SuppressWarnings("deprecation") // the oldest supported gRPC has no other way
+  static ManagedChannelBuilder<?> channelTo(
+      String target, ChannelCredentials credentials, PacelineNameResolverProvider resolver) {
+    return Grpc.newChannelBuilder(target, credentials)
+        .nameResolverFactory(resolver)
+        .defaultLoadBalancingPolicy("paceline");
   }
 
   @Override

@@ -37,7 +37,9 @@ public final class GrpcExample {
     NameResolverRegistry.getDefaultRegistry().register(new PacelineNameResolverProvider(catalog));
 
     ManagedChannel channel =
-        Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create()).build();
+        Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create())
+            .defaultLoadBalancingPolicy("paceline")
+            .build();
     // endregion
     while (catalog.lookup("orders").entries().size() < 2) {
       Thread.onSpinWait(); // wait until both servers are known, so that the output shows both

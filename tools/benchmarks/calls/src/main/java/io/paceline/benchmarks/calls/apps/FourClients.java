@@ -78,7 +78,9 @@ public final class FourClients {
   private static CallLoad.Client grpc(ServiceCatalog catalog) {
     NameResolverRegistry.getDefaultRegistry().register(new PacelineNameResolverProvider(catalog));
     Channel channel =
-        Grpc.newChannelBuilder("paceline:///stock", InsecureChannelCredentials.create()).build();
+        Grpc.newChannelBuilder("paceline:///stock", InsecureChannelCredentials.create())
+            .defaultLoadBalancingPolicy("paceline")
+            .build();
     return ports -> {
       var options =
           CallOptions.DEFAULT.withDeadlineAfter(SpringCaller.TIMEOUT.toSeconds(), SECONDS);
