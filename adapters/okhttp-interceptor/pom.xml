@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>io.paceline.okhttp</module.name>
+    <!-- The oldest supported release. .ci/versions/run tests the newest. -->
+    <okhttp.version>5.4.0</okhttp.version>
   </properties>
 
   <dependencies>
@@ -25,7 +27,7 @@
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
-      <version>5.4.0</version>
+      <version>${okhttp.version}</version>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Percent-encode a service's name that has other characters than a URI's path allows. TLS
  * verifies the service's name, or the one that you pass to {@code overrideAuthority}.
  *
- * <p>It needs gRPC 1.69 or later. With an older one, the constructors throw an {@link
+ * <p>It needs gRPC 1.68.1 or later. With an older one, the constructors throw an {@link
  * IllegalStateException}.
  *
  * <p>The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
@@ -104,10 +104,10 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   private static void requireSupportedVersion() {
     if (!RequiredLibraries.isPresent(() -> StatusOr.class)) {
       throw new IllegalStateException(
-          "grpc-resolver needs gRPC 1.69 or later, but the application has "
+          "grpc-resolver needs gRPC 1.68.1 or later, but the application has "
               + requireNonNullElse(
                   NameResolver.class.getPackage().getImplementationVersion(), "an older one")
-              + "; import io.grpc:grpc-bom 1.69.0 or later");
+              + "; import io.grpc:grpc-bom 1.68.1 or later");
     }
   }
 
