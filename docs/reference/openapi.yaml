@@ -241,6 +241,95 @@ paths:
         '504': {$ref: '#/components/responses/Unacknowledged'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/paceline/health:
+    get:
+      operationId: listHealth
+      tags: [Services]
+      summary: List the instances of all services with their nodes and checks
+      description: It can be a blocking query, as `/v1/paceline/services` can.
+      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
+      responses:
+        '200':
+          description: The instances, each as an entry of Consul's `/v1/health/service/{service}`.
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/NotCurrent'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/lease:
+    put:
+      operationId: registerLease
+      tags: [Services]
+      summary: Register an instance for as long as its application renews it
+      description: |
+        The instance gets a TTL check of 15 seconds, and is removed after that has been critical for
+        a minute. The right `register` must cover its service. A stopping agent responds with 503.
+      security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [Service]
+              properties:
+                Service: {type: object, description: 'The instance, as `/v1/health/service/{service}` shows it.'}
+                Checks: {type: array, items: {type: object}, description: 'The results of the checks that the application runs, as for `/v1/catalog/register`.'}
+      responses:
+        '200':
+          description: The instance is registered.
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/lease/{id}:
+    put:
+      operationId: renewLease
+      tags: [Services]
+      summary: Renew the lease of an instance
+      description: |
+        The agent holds the request. If its connection closes meanwhile, and no further request for
+        the instance arrives within a second, the agent removes the instance. An agent that is about
+        to stop responds with 503 at once, and waits up to 4 seconds for the deregistration.
+      security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: The ID of the instance.
+          schema: {type: string}
+        - name: wait
+          in: query
+          description: How long the agent holds the request. It does so for 5 seconds at most.
+          schema: {$ref: '#/components/schemas/Duration', default: 5s}
+      responses:
+        '200':
+          description: The wait is over, and the next renewal is due.
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: This agent has no such lease. Register the instance again.
+          content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/paceline/acknowledged:
+    put:
+      operationId: awaitAcknowledgements
+      tags: [Services]
+      summary: Wait until the members have all changes of this agent's instances
+      security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
+      responses:
+        '200':
+          description: All members have acknowledged the changes, or 3 seconds have passed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Acknowledgements'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/paceline/members:
     get:
       operationId: listMembers

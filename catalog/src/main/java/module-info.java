@@ -36,6 +36,7 @@ module io.paceline.catalog {
       io.paceline.testkit;
   exports io.paceline.catalog.local to
       io.paceline,
+      io.paceline.consul,
       io.paceline.dns,
       io.paceline.http,
       io.paceline.kubernetes,

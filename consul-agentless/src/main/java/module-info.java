@@ -27,6 +27,8 @@ module io.paceline.consul {
   exports io.paceline.consul.status;
 
   // Not API.
+  exports io.paceline.consul.agent to
+      io.paceline;
   exports io.paceline.consul.client to
       io.paceline,
       io.paceline.http;

@@ -16,6 +16,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.concurrent.Unloading;
+import io.paceline.consul.agent.AgentConnection;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -23,6 +24,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.DnsConfig;
@@ -56,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,9 +99,11 @@ public final class Paceline implements AutoCloseable {
   private final Parts parts = new Parts();
 
   private final String datacenter;
+  private final Optional<String> addressWithoutGossip;
   private final Optional<GossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
+  private final Optional<AgentConnection> agents;
   private final CatalogFront catalog;
   private final OpenRegistrations registrations;
   private final Optional<DnsServer> dns;
@@ -112,6 +117,7 @@ public final class Paceline implements AutoCloseable {
 
   private Paceline(MemberConfig settings, boolean leavesAtExit) throws IOException {
     datacenter = settings.datacenter();
+    addressWithoutGossip = settings.address();
     mdnsConfig = settings.mdns();
     leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
@@ -126,6 +132,7 @@ public final class Paceline implements AutoCloseable {
           .ifPresent(services -> node().setIncompleteServices("mdns", services).join());
       consul =
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
+      agents = settings.agents().map(this::connect);
       catalog = shownCatalog();
       registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
       dns =
@@ -174,10 +181,21 @@ public final class Paceline implements AutoCloseable {
   private Cluster localServices(MemberConfig settings) {
     String address = settings.address().orElseThrow();
     NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
-    return parts.add(new LocalServices(self, this::catalog));
+    Consumer<ServiceInstance> validator =
+        settings.agents().isPresent() ? AgentConnection::requireValid : RegistrySync::requireValid;
+    return parts.add(new LocalServices(self, this::catalog, validator));
+  }
+
+  /** A process that reaches its agent over loopback has the address of the agent's node. */
+  private AgentConnection connect(ConsulConfig config) {
+    boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
+    return parts.add(new AgentConnection(config, cluster, isLoopback ? "" : address()));
   }
 
   private CatalogFront shownCatalog() {
+    if (agents.isPresent()) {
+      return agents.get().catalog();
+    }
     if (node.isEmpty()) {
       return CatalogFront.of(consul.flatMap(ConsulIntegration::catalog).orElseThrow());
     }
@@ -217,6 +235,7 @@ public final class Paceline implements AutoCloseable {
         MdnsBridge.deregisterImports(registry()); // those of an earlier run
       }
       consul.ifPresent(ConsulIntegration::register);
+      agents.ifPresent(AgentConnection::register);
       node.ifPresent(GossipNode::startGossip);
     } catch (RuntimeException e) {
       abort();
@@ -300,12 +319,17 @@ public final class Paceline implements AutoCloseable {
     return cluster.localName();
   }
 
+  /** Returns the IP address of this process; see {@link Builder#advertise}. */
+  public String address() {
+    return addressWithoutGossip.orElseGet(() -> node().address().getAddress().getHostAddress());
+  }
+
   /** The name of this member's datacenter. */
   public String datacenter() {
     return datacenter;
   }
 
-  /** Returns whether this member gossips, which it does unless only Consul is configured. */
+  /** Returns whether this member gossips, which it does unless it uses only Consul or agents. */
   public boolean hasGossip() {
     return node.isPresent();
   }
@@ -313,11 +337,17 @@ public final class Paceline implements AutoCloseable {
   /**
    * Members, events, queries and keys. Like every part, it is closed with this object.
    *
-   * @throws IllegalStateException if gossip is off: see {@link Builder#consul(String...)}
+   * @throws IllegalStateException if gossip is off: see {@link Builder#consul(String...)} and
+   *     {@link Builder#agent}
    */
   public GossipNode node() {
     return node.orElseThrow(
-        () -> new IllegalStateException("gossip is off, because only Consul is configured"));
+        () ->
+            new IllegalStateException(
+                "gossip is off, because "
+                    + (agents.isPresent()
+                        ? "this process uses agents"
+                        : "only Consul is configured")));
   }
 
   /** The DNS server, if one is configured. */
@@ -343,6 +373,9 @@ public final class Paceline implements AutoCloseable {
    * @return completes as {@link GossipNode#leave} does, up to 5 s later if Consul is slow
    */
   public CompletableFuture<Void> leave() {
+    if (agents.isPresent()) {
+      return agents.get().leave();
+    }
     return consul.isEmpty()
         ? node().leave()
         : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
@@ -351,13 +384,14 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Drains and leaves as {@link #leave} does, and stops everything. Stop your servers afterwards.
-   * It blocks for at most 5 s for Consul, and then as {@link GossipNode#close} does. Idempotent.
+   * It blocks for at most 5 s for Consul or an agent, and then as {@link GossipNode#close} does.
+   * Idempotent.
    */
   @Override
   public void close() {
     Interrupts.setAside(
         () -> {
-          consul.ifPresent(ConsulIntegration::leave);
+          leaveServers();
           closeServers();
           node.ifPresent(GossipNode::close);
           parts.close();
@@ -384,7 +418,7 @@ public final class Paceline implements AutoCloseable {
    * The application's own hooks run at the same time and may still make calls, so lookups go on.
    */
   void onExit() {
-    consul.ifPresent(ConsulIntegration::leave);
+    leaveServers();
     closeServers();
     if (!leaveTimeout.isZero()) {
       node()
@@ -394,6 +428,11 @@ public final class Paceline implements AutoCloseable {
           .exceptionally(closedAlready -> null)
           .join();
     }
+  }
+
+  private void leaveServers() {
+    consul.ifPresent(ConsulIntegration::leave);
+    agents.ifPresent(client -> client.leave().join());
   }
 
   private void closeServers() {
@@ -474,7 +513,7 @@ public final class Paceline implements AutoCloseable {
     /**
      * Sets the address that peers and callers connect to, written as for {@link #bind}. Default:
      * the bound address, or a private address of this host if all are bound. Without gossip, the
-     * default is the address from which this host reaches Consul.
+     * default is the address from which this host reaches Consul or the agents.
      */
     public Builder advertise(String address) {
       return set(Settings.ADVERTISE, address);
@@ -846,6 +885,38 @@ public final class Paceline implements AutoCloseable {
      */
     public Builder wanFailover(String... datacenters) {
       return set(Settings.WAN_FAILOVER, List.of(datacenters));
+    }
+
+    // ---- Without membership ----
+
+    /**
+     * Uses these agents, {@code [https://]HOST[:PORT]} each, instead of joining the cluster. The
+     * process then needs no gossip key and opens no port. It registers, drains and watches through
+     * one agent at a time, and fails over to the others. Its catalog has only the services that it
+     * uses, and none of a linked datacenter.
+     *
+     * <p>The agent lists an instance on its own node, with the ID {@code ID@NAME}, where the name
+     * is that of {@link #node}. It removes the instance a second after this process was killed. Of
+     * the other settings, only {@link #node}, {@link #dc}, {@link #advertise} and those that begin
+     * with {@code agent} may be given.
+     */
+    public Builder agent(String... addresses) {
+      return set(Settings.AGENT, List.of(addresses));
+    }
+
+    /** Sets the file with the token for the agents. It is reloaded when it changes. */
+    public Builder agentTokenFile(Path file) {
+      return set(Settings.AGENT_TOKEN_FILE, file);
+    }
+
+    /** Sets the token for the agents instead of {@link #agentTokenFile}. Default: none. */
+    public Builder agentToken(String secret) {
+      return set(Settings.AGENT_TOKEN, ConsulToken.of(secret));
+    }
+
+    /** Verifies the agents with the CAs in this PEM file. Default: those of the JVM. */
+    public Builder agentCaFile(Path file) {
+      return set(Settings.AGENT_CA_FILE, file);
     }
 
     // ---- Only in Java ----

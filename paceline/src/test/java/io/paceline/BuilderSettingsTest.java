@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The builder is a front of the table of settings. */
 class BuilderSettingsTest {
   private static final List<Setting<?>> SETTINGS =
-      Stream.concat(Settings.all().stream(), Settings.secrets().stream()).toList();
+      Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();
 
   private static final Map<Class<?>, Object> ARGUMENTS =
       Map.of(

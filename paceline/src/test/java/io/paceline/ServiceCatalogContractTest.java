@@ -152,6 +152,10 @@ final class ServiceCatalogContractTest {
       return parts.add(builder.start());
     }
 
+    EmbeddedAgent startAgent() throws IOException {
+      return parts.add(new EmbeddedAgent());
+    }
+
     /** Starts the given member as a gateway, and a second datacenter that owns the services. */
     Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
         throws IOException {
@@ -380,6 +384,16 @@ final class ServiceCatalogContractTest {
     @Override
     Setup start() throws IOException {
       return startLinked(gossip(), Member::new);
+    }
+  }
+
+  @Nested
+  final class ThroughAgent extends Contract {
+    @Override
+    Setup start() throws IOException {
+      EmbeddedAgent agent = startAgent();
+      Paceline application = start(Paceline.builder().agent(agent.url()).agentToken("read"));
+      return new Setup(application.catalog(), new Member(agent.member));
     }
   }
 

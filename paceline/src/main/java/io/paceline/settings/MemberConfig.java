@@ -1,5 +1,6 @@
 package io.paceline.settings;
 
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
@@ -8,9 +9,10 @@ import java.util.Optional;
 /**
  * The complete configurations of a member's parts.
  *
- * @param gossip absent if Consul is the only source
+ * @param gossip absent if Consul or an agent is the only source
  * @param anyPort whether gossip may take a free port if its own is in use
- * @param address the address of this process in Consul, if there is no gossip to choose it
+ * @param address the address of this process, if there is no gossip to choose it
+ * @param agents present if the process is not a member, and uses agents instead
  */
 public record MemberConfig(
     String name,
@@ -20,4 +22,5 @@ public record MemberConfig(
     Optional<String> address,
     Optional<DnsConfig> dns,
     Optional<MdnsConfig> mdns,
-    Optional<AgentlessConfig> consul) {}
+    Optional<AgentlessConfig> consul,
+    Optional<ConsulConfig> agents) {}

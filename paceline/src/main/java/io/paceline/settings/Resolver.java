@@ -50,6 +50,10 @@ public final class Resolver {
   /** With a suffix and Consul's prefix, a name is still one DNS label of 63 bytes. */
   private static final int HOST_CHARS_MAX = 45;
 
+  /** The settings that a process has with and without gossip. */
+  private static final Set<Setting<?>> IDENTITY =
+      Set.of(Settings.NODE, Settings.DC, Settings.ADVERTISE);
+
   private final SettingValues values;
   private final Customizations custom;
   private final String name;
@@ -79,8 +83,12 @@ public final class Resolver {
   private MemberConfig member() throws IOException {
     requireAtMostOne(Settings.KEY, Settings.KEY_FILE);
     requireAtMostOne(Settings.CONSUL_TOKEN, Settings.CONSUL_TOKEN_FILE);
+    requireAtMostOne(Settings.AGENT_TOKEN, Settings.AGENT_TOKEN_FILE);
     for (Setting<?> setting : values.given()) {
       applyAlone(setting);
+    }
+    if (values.has(Settings.AGENT)) {
+      return throughAgents();
     }
     Optional<AgentlessConfig> consul = consul();
     return consul.isEmpty() || asksForGossip() ? withGossip(consul) : withoutGossip(consul.get());
@@ -155,7 +163,8 @@ public final class Resolver {
         Optional.empty(),
         dns(consul),
         mdns(),
-        consul);
+        consul,
+        Optional.empty());
   }
 
   private GossipConfig gossip(InetSocketAddress bind) throws IOException {
@@ -409,19 +418,20 @@ public final class Resolver {
               ca, required(Settings.CONSUL_CERT_FILE), required(Settings.CONSUL_KEY_FILE))
           : PemTls.client(ca);
     } catch (IOException e) {
-      String reason =
-          e instanceof FileSystemException failure && failure.getFile() != null
-              ? failure.getFile() + ": " + FileProblem.describe(Path.of(failure.getFile()), e)
-              : e.getMessage();
-      throw new KeyFileException("could not use Consul's TLS files: " + reason);
+      throw new KeyFileException("could not use Consul's TLS files: " + describe(e));
     }
   }
 
+  private static String describe(IOException e) {
+    return e instanceof FileSystemException failure && failure.getFile() != null
+        ? failure.getFile() + ": " + FileProblem.describe(Path.of(failure.getFile()), e)
+        : String.valueOf(e.getMessage());
+  }
+
   private MemberConfig withoutGossip(AgentlessConfig consul) throws IOException {
-    Set<Setting<?>> identity = Set.of(Settings.NODE, Settings.DC, Settings.ADVERTISE);
     Set<String> parts = Set.of(Settings.DNS.section(), Settings.CONSUL.section());
     for (Setting<?> setting : values.given()) {
-      if (!identity.contains(setting) && !parts.contains(setting.section())) {
+      if (!IDENTITY.contains(setting) && !parts.contains(setting.section())) {
         throw needsGossip(values.name(setting));
       }
     }
@@ -436,13 +446,18 @@ public final class Resolver {
         Optional.of(addressInConsul(consul)),
         dns(Optional.of(consul)),
         Optional.empty(),
-        Optional.of(consul));
+        Optional.of(consul),
+        Optional.empty());
   }
 
   private String addressInConsul(AgentlessConfig consul) throws IOException {
     if (!values.has(Settings.ADVERTISE)) {
       return consul.register() ? consul.servers().sourceAddress() : "127.0.0.1";
     }
+    return advertisedWithoutGossip();
+  }
+
+  private String advertisedWithoutGossip() throws IOException {
     InetSocketAddress given = LocalAddress.parse(required(Settings.ADVERTISE), 0);
     if (given.getPort() != 0) {
       throw needsGossip("a port in " + values.name(Settings.ADVERTISE));
@@ -451,8 +466,66 @@ public final class Resolver {
   }
 
   private IllegalArgumentException needsGossip(String what) {
+    if (values.has(Settings.AGENT)) {
+      return needsMembership(what);
+    }
     return new IllegalArgumentException(
         "%s needs gossip, which is off because only Consul is configured: give %s too"
             .formatted(what, values.name(Settings.JOIN)));
+  }
+
+  // ---- without membership ----
+
+  private MemberConfig throughAgents() throws IOException {
+    for (Setting<?> setting : values.given()) {
+      if (!IDENTITY.contains(setting) && !setting.section().equals(Settings.AGENT.section())) {
+        throw needsMembership(values.name(setting));
+      }
+    }
+    if (asksForGossip()) {
+      throw needsMembership("a change of the gossip configuration");
+    }
+    ConsulConfig agents = agents();
+    return new MemberConfig(
+        name,
+        datacenter,
+        Optional.empty(),
+        false,
+        Optional.of(
+            values.has(Settings.ADVERTISE) ? advertisedWithoutGossip() : agents.sourceAddress()),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(agents));
+  }
+
+  private ConsulConfig agents() throws IOException {
+    String[] addresses = values.list(Settings.AGENT).toArray(String[]::new);
+    ConsulConfig plain = values.naming(Settings.AGENT, () -> ConsulConfig.of(addresses));
+    ConsulConfig.Builder agents = plain.toBuilder();
+    values.get(Settings.AGENT_TOKEN).ifPresent(agents::token);
+    if (values.has(Settings.AGENT_TOKEN_FILE)) {
+      Path file = required(Settings.AGENT_TOKEN_FILE);
+      agents.token(values.files().followToken(Settings.AGENT_TOKEN_FILE, file));
+    }
+    if (values.has(Settings.AGENT_CA_FILE)) {
+      if (!plain.servers().stream().allMatch(ConsulAddress::tls)) {
+        throw new IllegalArgumentException(
+            "%s is given, so each address in %s must begin with https://"
+                .formatted(values.name(Settings.AGENT_CA_FILE), values.name(Settings.AGENT)));
+      }
+      try {
+        agents.tls(PemTls.client(required(Settings.AGENT_CA_FILE)).context());
+      } catch (IOException e) {
+        throw new KeyFileException(values.name(Settings.AGENT_CA_FILE) + ": " + describe(e));
+      }
+    }
+    return agents.build();
+  }
+
+  private IllegalArgumentException needsMembership(String what) {
+    return new IllegalArgumentException(
+        "%s is for members, but with %s this process is not one: remove one of the two"
+            .formatted(what, values.name(Settings.AGENT)));
   }
 }

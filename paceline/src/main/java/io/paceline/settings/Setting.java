@@ -108,7 +108,7 @@ public final class Setting<T> {
 
   /** Spring's property, with a dot after the name of a part: {@code paceline.wan.join}. */
   public String property() {
-    return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul)-", "$1.");
+    return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul|agent)-", "$1.");
   }
 
   /** The method of the Java builder: {@code wanJoin}. */

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The table of a member's settings. The agent's flags, variables and file, Spring's properties and
@@ -530,6 +531,41 @@ public final class Settings {
           .byDefault("the setting of the gateway, or all datacenters, the nearest first")
           .sets((to, names) -> to.wan.failoverOrder(names));
 
+  // ---- Without membership ----
+
+  public static final Setting<List<String>> AGENT =
+      new Setting<>(
+              "Without membership",
+              "agent",
+              list("URL"),
+              "HTTP addresses of the agents through which the application registers and finds"
+                  + " services")
+          .details(
+              "The application is then not a member: it needs no gossip key, and opens no port. It"
+                  + " uses one agent at a time, and fails over to the others.");
+
+  public static final Setting<Path> AGENT_TOKEN_FILE =
+      agent(
+              "agent-token-file",
+              FILE,
+              "file with the token for the agents, from 'paceline tokengen'")
+          .details("The application reloads the file when it changes.");
+
+  /** One of the {@link #secrets}. */
+  public static final Setting<ConsulToken> AGENT_TOKEN =
+      agent(
+          "agent-token",
+          single("TOKEN", ConsulToken::of),
+          "the token for the agents, as an alternative to --agent-token-file");
+
+  public static final Setting<Path> AGENT_CA_FILE =
+      agent(
+              "agent-ca-file",
+              FILE,
+              "CA certificates that the agents are verified with, in PEM format")
+          .details("Each address must then begin with 'https://'.")
+          .byDefault("the trust store of the JVM");
+
   private Settings() {}
 
   /** Returns the settings that every front has, in the order of the help. */
@@ -537,12 +573,17 @@ public final class Settings {
     return List.copyOf(ALL);
   }
 
+  /** Returns {@link #all}, and the settings of an application that is not a member. */
+  public static List<Setting<?>> ofLibrary() {
+    return Stream.concat(ALL.stream(), Stream.of(AGENT, AGENT_TOKEN_FILE, AGENT_CA_FILE)).toList();
+  }
+
   /**
    * Returns the settings whose values are secrets. Only Java and Spring have them. The agent takes
    * secrets from files, because every user of the host can read a command line.
    */
   public static List<Setting<?>> secrets() {
-    return List.of(KEY, CONSUL_TOKEN);
+    return List.of(KEY, CONSUL_TOKEN, AGENT_TOKEN);
   }
 
   private static <T> Setting<T> add(
@@ -574,6 +615,10 @@ public final class Settings {
 
   private static <T> Setting<T> wan(String name, ValueType<T> type, String summary) {
     return add("Other datacenters", name, type, summary);
+  }
+
+  private static <T> Setting<T> agent(String name, ValueType<T> type, String summary) {
+    return new Setting<>(AGENT.section(), name, type, summary).needs(AGENT);
   }
 
   private static String requireLabel(String datacenter) {

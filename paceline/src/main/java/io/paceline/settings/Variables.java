@@ -27,14 +27,14 @@ public final class Variables {
    * @throws IllegalArgumentException naming a variable that is invalid or is no setting
    */
   public static void read(Map<String, String> environment, SettingValues values) {
-    List<String> unknown = unknown(environment, Settings.all());
+    List<String> unknown = unknown(environment, Settings.ofLibrary());
     if (!unknown.isEmpty()) {
       throw new IllegalArgumentException(
           "the library has no setting for "
               + String.join(", ", unknown)
               + "; it may be mistyped, or an option that only the agent has");
     }
-    for (Setting<?> setting : Settings.all()) {
+    for (Setting<?> setting : Settings.ofLibrary()) {
       nonEmpty(environment.get(setting.variable()))
           .ifPresent(text -> values.parse(setting, List.of(text), setting.variable()));
     }

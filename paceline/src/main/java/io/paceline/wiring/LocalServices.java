@@ -15,7 +15,6 @@ import io.paceline.catalog.source.MemorySource;
 import io.paceline.concurrent.Futures;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.sync.RegistrySync;
 import io.paceline.probes.NettyProber;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +34,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
       implements ClusterMember {}
 
   private final NodeEntry node;
+  private final Consumer<ServiceInstance> validator;
   private final ClusterMember self;
   private final MemorySource published = new MemorySource();
   private final CatalogFront catalog = CatalogFront.open(published);
@@ -44,9 +44,12 @@ public final class LocalServices implements Cluster, AutoCloseable {
    * An empty registry.
    *
    * @param aliased the catalog in which alias checks find their instances
+   * @param validator rejects an instance that the servers or agents would not take
    */
-  public LocalServices(NodeEntry node, Supplier<ServiceCatalog> aliased) {
+  public LocalServices(
+      NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {
     this.node = node;
+    this.validator = validator;
     Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.datacenter());
     self = new Self(node.name(), tags, ClusterMember.Status.ALIVE);
     NettyProber prober = new NettyProber(node.name(), address -> true);
@@ -111,7 +114,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
 
     @Override
     public void validate(ServiceInstance instance) {
-      RegistrySync.requireValid(instance);
+      validator.accept(instance);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class MemberProperties {
 
   /** Returns the settings that are properties. */
   static List<Setting<?>> settings() {
-    return Stream.concat(Settings.all().stream(), Settings.secrets().stream()).toList();
+    return Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();
   }
 
   /**

@@ -10,6 +10,7 @@ import io.paceline.settings.Settings;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Builds a node from the properties, and explains each failure in terms of them. */
 final class NodeFactory {
@@ -77,7 +78,8 @@ final class NodeFactory {
     if (!values.has(Settings.NODE) && !values.has(Settings.DATA_DIR)) {
       values.set(Settings.NODE, application + "-" + UUID.randomUUID().toString().substring(0, 8));
     }
-    if (!hasSeeds && !values.has(Settings.BIND) && !values.has(Settings.CONSUL)) {
+    if (Stream.of(Settings.JOIN, Settings.BIND, Settings.CONSUL, Settings.AGENT)
+        .noneMatch(values::has)) {
       values.set(Settings.JOIN, List.of(SHARED_PORT));
     }
   }

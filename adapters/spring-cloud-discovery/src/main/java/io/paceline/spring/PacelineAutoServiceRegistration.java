@@ -1,10 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.ConsulIntegration;
-import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.consul.config.RegistrationConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -103,19 +100,8 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
             .zone(properties.zone())
             .warmUp(what.warmUp())
             .build();
-    String host = what.address().isEmpty() ? ownAddress(lifecycle.paceline()) : what.address();
+    String host = what.address().isEmpty() ? lifecycle.paceline().address() : what.address();
     return PacelineRegistration.of(instance, host);
-  }
-
-  /** Without gossip, a node that is not registered in Consul has no address for callers. */
-  private static String ownAddress(Paceline paceline) {
-    return paceline.hasGossip()
-        ? paceline.node().address().getAddress().getHostAddress()
-        : paceline
-            .consul()
-            .flatMap(ConsulIntegration::ownNode)
-            .map(RegistrationConfig::address)
-            .orElse("127.0.0.1");
   }
 
   private static Map<String, String> metadata(PacelineProperties.Registration what) {

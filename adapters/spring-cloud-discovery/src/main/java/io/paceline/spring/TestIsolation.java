@@ -50,8 +50,10 @@ final class TestIsolation {
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       sources.add(isOfTest(source) ? source : source.filter(name -> isAmong(harmless, name)));
     }
-    sources.add(
-        new MapConfigurationPropertySource(Map.of(Settings.BIND.property(), "127.0.0.1:0")));
+    if (!new MemberProperties(environment, sources).isSet(Settings.AGENT)) {
+      sources.add(
+          new MapConfigurationPropertySource(Map.of(Settings.BIND.property(), "127.0.0.1:0")));
+    }
     return new MemberProperties(environment, sources);
   }
 

@@ -43,7 +43,7 @@ class SpringPropertiesReferenceTest {
           "the application's name with a random suffix; with --data-dir, the host name with a"
               + " fixed suffix",
           Settings.JOIN,
-          "127.0.0.1:7946, unless --bind or --consul is set");
+          "127.0.0.1:7946, unless --bind, --consul or --agent is set");
 
   private record Property(
       String group, String name, String type, String byDefault, String description) {

@@ -70,6 +70,18 @@ class TestIsolationTest {
 
   @Nested
   @DirtiesContext
+  @SpringBootTest(
+      classes = Isolated.class,
+      properties = {"paceline.agent=http://127.0.0.1:1", "paceline.agent.token=secret"})
+  class WithAgent {
+    @Test
+    void is_not_a_member(@Autowired PacelineLifecycle lifecycle) {
+      assertThat(lifecycle.paceline().hasGossip()).isFalse();
+    }
+  }
+
+  @Nested
+  @DirtiesContext
   @SpringBootTest(classes = Isolated.class, properties = "paceline.profile=local")
   class WithSeeds {
     @DynamicPropertySource

@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -51,6 +52,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final AnswerWaits waits;
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
+  private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   private CatalogFront(
@@ -86,8 +88,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     CatalogFront front = new CatalogFront(source, remotes, guard, maxWait);
     // An Error from an application's executor must not stop the thread of a source.
     Runnable onChange = LoggedTask.of(front::onChange);
-    front.closedWithThis.add(
-        source.subscribe(new SourceListener(onChange, front.watches::delivered)));
+    front.closedWithThis.add(source.subscribe(new SourceListener(onChange, front::delivered)));
     front.closedWithThis.add(remotes.subscribe(onChange));
     return front;
   }
@@ -120,6 +121,25 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   /** Returns the source of the local datacenter. */
   public CatalogSource source() {
     return source;
+  }
+
+  /**
+   * Makes the acknowledgement of a drain also wait for clients that a listener passes the changes
+   * on to, such as those of an HTTP server.
+   *
+   * @param received is called when the listeners have returned. It completes when those clients
+   *     have the changes, or after a short time, and never fails
+   */
+  public void addReceiver(Supplier<CompletableFuture<Void>> received) {
+    receivers.add(received);
+  }
+
+  private CompletableFuture<Void> delivered() {
+    CompletableFuture<Void> all = watches.delivered();
+    for (Supplier<CompletableFuture<Void>> received : receivers) {
+      all = all.thenCompose(done -> received.get());
+    }
+    return all;
   }
 
   private void onChange() {

@@ -108,8 +108,15 @@ public record ConsulRequest(
     return "/v1" + path + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
   }
 
+  private Pool pool() {
+    if (isBlocking()) {
+      return Pool.WATCHES;
+    }
+    // The renewal of a lease waits too. Its process is no agent, and so forwards nothing.
+    return query.containsKey("wait") ? Pool.FORWARDED : Pool.CONTROL;
+  }
+
   public WireRequest toWire() {
-    Pool pool = isBlocking() ? Pool.WATCHES : Pool.CONTROL;
     return new WireRequest(
         method.name(),
         target(),
@@ -117,7 +124,7 @@ public record ConsulRequest(
         Optional.of(token).filter(ConsulToken::isPresent),
         Bytes.utf8(body),
         deadline,
-        pool);
+        pool());
   }
 
   /** Percent-encodes text. URLEncoder is meant for forms, and differs from RFC 3986 only in "+". */

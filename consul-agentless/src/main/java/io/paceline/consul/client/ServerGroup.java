@@ -51,6 +51,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
+  private final ServerKind kind;
   private final ConsulConfig config;
   private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
   private final ConsulDriver driver;
@@ -79,15 +80,25 @@ public final class ServerGroup implements AutoCloseable {
   /** Creates a client with a thread of its own. Closing it closes the transport. */
   public ServerGroup(
       ConsulConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
-    this(config, transport, new ThreadDriver(transport, nanoTime, random));
+    this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
   /** Creates a client for engines that run on this driver. Closing the client closes the driver. */
   public ServerGroup(ConsulConfig config, ConsulDriver driver) {
-    this(config, null, driver);
+    this(ServerKind.CONSUL, config, driver);
   }
 
-  private ServerGroup(ConsulConfig config, @Nullable HttpTransport transport, ConsulDriver driver) {
+  /** Like {@link #ServerGroup(ConsulConfig, ConsulDriver)}, for servers of any kind. */
+  public ServerGroup(ServerKind kind, ConsulConfig config, ConsulDriver driver) {
+    this(kind, config, null, driver);
+  }
+
+  private ServerGroup(
+      ServerKind kind,
+      ConsulConfig config,
+      @Nullable HttpTransport transport,
+      ConsulDriver driver) {
+    this.kind = kind;
     this.config = config;
     this.blockingWait = new BlockingWait(config.blockingQueryWait());
     this.transport = transport;
@@ -97,6 +108,11 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Creates the client without connecting. */
   public static ServerGroup of(ConsulConfig config) {
+    return of(ServerKind.CONSUL, config);
+  }
+
+  /** Like {@link #of(ConsulConfig)}, for servers of any kind. */
+  public static ServerGroup of(ServerKind kind, ConsulConfig config) {
     RequiredLibraries.of("the Consul client")
         .requireNetty()
         .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
@@ -106,7 +122,13 @@ public final class ServerGroup implements AutoCloseable {
             "caffeine",
             "com.github.benmanes.caffeine.cache.Cache");
     Unloading.initializeNetty();
-    return new ServerGroup(config, new HttpTransport(config), System::nanoTime, new Random());
+    HttpTransport transport = new HttpTransport(config);
+    return new ServerGroup(
+        kind, config, transport, new ThreadDriver(transport, System::nanoTime, new Random()));
+  }
+
+  public ServerKind kind() {
+    return kind;
   }
 
   public ConsulConfig config() {
@@ -398,7 +420,11 @@ public final class ServerGroup implements AutoCloseable {
     if (wasInUse) {
       long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
       log.warn(
-          "Consul server {} failed; not using it for {} s: {}", server, seconds, e.getMessage());
+          "{} {} failed; not using it for {} s: {}",
+          kind.server(),
+          server,
+          seconds,
+          e.getMessage());
     }
   }
 

@@ -13,12 +13,14 @@ import io.paceline.catalog.snapshot.Origin;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.HealthEntryJson;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,22 +35,34 @@ public final class HealthResponse {
 
   private HealthResponse() {}
 
+  /** Parses the response of a Consul server, where the meta has what Paceline adds. */
   public static List<ServiceEntry> parse(String body) throws ConsulException {
+    return parse(body, ServiceMeta::toInstance);
+  }
+
+  /** Parses the response of an agent, where what Paceline adds has fields of its own. */
+  public static List<ServiceEntry> parseOfAgent(String body) throws ConsulException {
+    return parse(body, ServiceJson::toInstanceWithExtras);
+  }
+
+  private static List<ServiceEntry> parse(
+      String body, Function<ServiceJson, ServiceInstance.Builder> describe) throws ConsulException {
     try {
-      return read(new JsonReader(new StringReader(body)));
+      return read(new JsonReader(new StringReader(body)), describe);
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
     }
   }
 
-  private static List<ServiceEntry> read(JsonReader in) throws IOException {
+  private static List<ServiceEntry> read(
+      JsonReader in, Function<ServiceJson, ServiceInstance.Builder> describe) throws IOException {
     List<ServiceEntry> entries = new ArrayList<>();
     in.beginArray();
     for (int count = 0; in.hasNext(); count++) {
       if (count == INSTANCES_MAX) {
         throw new IOException("more than " + INSTANCES_MAX + " instances");
       }
-      addIfValid(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
+      addIfValid(ConsulJson.readResponse(in, HealthEntryJson.class), describe, entries);
     }
     in.endArray();
     if (in.peek() != JsonToken.END_DOCUMENT) {
@@ -62,17 +76,24 @@ public final class HealthResponse {
    * hide the others.
    */
   public static void addIfValid(HealthEntryJson json, List<ServiceEntry> entries) {
+    addIfValid(json, ServiceMeta::toInstance, entries);
+  }
+
+  private static void addIfValid(
+      HealthEntryJson json,
+      Function<ServiceJson, ServiceInstance.Builder> describe,
+      List<ServiceEntry> entries) {
     try {
-      entries.add(entry(json));
+      entries.add(entry(json, describe.apply(json.service())));
     } catch (IllegalArgumentException e) {
       log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
     }
   }
 
-  private static ServiceEntry entry(HealthEntryJson json) {
+  private static ServiceEntry entry(HealthEntryJson json, ServiceInstance.Builder described) {
     NodeEntry node = json.node().toEntry();
     List<CheckReport> checks = json.checks().stream().map(CheckJson::toReport).toList();
-    return entry(ServiceMeta.toInstance(json.service()), checks, node);
+    return entry(described, checks, node);
   }
 
   /**

@@ -31,6 +31,11 @@ final class AllServices implements CatalogPart {
   }
 
   @Override
+  public boolean isEverything() {
+    return true;
+  }
+
+  @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
     return findDatacenter(server)
         .then(found -> servers.sendTo(server, request))

@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -47,9 +48,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
  * </ol>
+ *
+ * <p>An agent has no log to lag behind or to lose, so none of its results needs a confirmation. It
+ * allows 20 requests a second, because a drain waits until the query is back.
  */
 final class BlockingQuery {
-  static final Freshness DENIED = Cause.UNAVAILABLE.unknown("Consul's ACLs deny the read");
+  static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
 
   private static final String UNCONFIRMED = "Consul's leader has not confirmed the result";
   private static final int IDLE_RESPONSES_MAX = 10;
@@ -61,6 +65,7 @@ final class BlockingQuery {
    */
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
 
+  private final ServerKind kind;
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
@@ -91,19 +96,21 @@ final class BlockingQuery {
 
   /** Creates a query that asks for the current wait before each blocking request. */
   BlockingQuery(
+      ServerKind kind,
       List<String> path,
       ConsulCatalogConfig reads,
       ConsulConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
       long nowNanos) {
+    this.kind = kind;
     this.path = path;
     this.consistency = reads.consistency();
     this.maxStale = reads.maxStale();
     this.config = config;
     this.wait = wait;
     this.backoff = backoff;
-    this.rateLimit = new TokenBucket(1, 2);
+    this.rateLimit = kind == ServerKind.AGENT ? new TokenBucket(20, 20) : new TokenBucket(1, 2);
     this.idleRateLimit = new TokenBucket(1 / 15.0, 1);
     this.idleSince = nowNanos;
   }
@@ -191,7 +198,7 @@ final class BlockingQuery {
         knowsLeader && !trusted && sawFailure && consistency != ReadConsistency.CONSISTENT;
     boolean mayBeBehind =
         entries != null && changed && (found.isEmpty() || foundIndex < entriesIndex);
-    needsConfirmation = !confirmed && (mayBeReplaying || mayBeBehind);
+    needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }
@@ -277,17 +284,29 @@ final class BlockingQuery {
   }
 
   Freshness freshness(long nowNanos) {
-    String reason = failure == Kind.DENIED ? DENIED.reason() : LeaderContact.NO_RESPONSE;
+    String reason = failureReason();
     if (contact == null) {
       return Cause.UNAVAILABLE.unknown(reason);
     }
-    Freshness freshness = contact.freshness(nowNanos, maxStale, reason);
+    Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
     if (unconfirmed) {
       freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
     }
     return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
         ? freshness.and(Cause.INCOMPLETE.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
         : freshness;
+  }
+
+  private String failureReason() {
+    if (failure == Kind.DENIED) {
+      return kind.denied();
+    }
+    return isUnknownToAgent(failure) ? kind.notCurrent() : kind.noResponse();
+  }
+
+  /** Returns whether this is the failure by which a working agent says that it does not know. */
+  boolean isUnknownToAgent(@Nullable Kind failed) {
+    return kind == ServerKind.AGENT && failed == Kind.SERVER_ERROR;
   }
 
   @Override

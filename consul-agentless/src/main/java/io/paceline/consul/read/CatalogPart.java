@@ -17,6 +17,9 @@ interface CatalogPart {
   /** Returns the endpoint's path after {@code /v1}. */
   List<String> path();
 
+  /** Returns whether it has all services. */
+  boolean isEverything();
+
   /** Sends the request and decodes its response. */
   Pending<Result> read(ConsulAddress server, ConsulRequest request);
 }

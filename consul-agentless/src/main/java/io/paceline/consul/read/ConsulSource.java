@@ -52,7 +52,7 @@ public final class ConsulSource implements CatalogSource {
     this.servers = servers;
     this.interest = new Interest(config.idle(), servers::nanoTime);
     this.lookups = new ServerLookups(servers, config.consistency(), this::probedServer);
-    published.publish(SnapshotPublisher.initial());
+    published.publish(SnapshotPublisher.initial(servers.kind()));
     servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
   }
 

@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.time.Duration;
  */
 record LeaderContact(
     ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag, long index) {
-  static final String NO_RESPONSE = "no response from Consul";
-
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   /**
@@ -45,14 +44,14 @@ record LeaderContact(
    *
    * @param silenceReason the reason to report if this contact is too old
    */
-  Freshness freshness(long nowNanos, Duration maxStale, String silenceReason) {
+  Freshness freshness(long nowNanos, Duration maxStale, ServerKind kind, String silenceReason) {
     long currentAt = atNanos - lag.toNanos();
     if (leaderKnown && nowNanos - currentAt <= maxStale.toNanos()) {
       return Freshness.CURRENT;
     }
     // In whole seconds: each probe gives a slightly different time, and would replace every view.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
-    return Cause.UNAVAILABLE.stale(since, leaderKnown ? silenceReason : "Consul has no leader");
+    return Cause.UNAVAILABLE.stale(since, leaderKnown ? silenceReason : kind.notCurrent());
   }
 
   /**

@@ -36,6 +36,11 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   @Override
+  public boolean isEverything() {
+    return false;
+  }
+
+  @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
     // The parameter "near" keeps a server from using its streaming backend. That backend may get
     // its data from another server, never reports a leader, and does not say what ACLs have

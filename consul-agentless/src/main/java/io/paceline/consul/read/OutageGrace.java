@@ -2,6 +2,7 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.consul.client.ServerKind;
 import java.time.Duration;
 
 /**
@@ -10,6 +11,7 @@ import java.time.Duration;
  * is over, and gets another interval for its writes. This class reads no clock.
  */
 final class OutageGrace {
+  private final String reason;
   private final long maxStaleNanos;
   private final long lengthNanos;
 
@@ -18,7 +20,8 @@ final class OutageGrace {
   private long behindSinceNanos;
   private long caughtUpAtNanos;
 
-  OutageGrace(Duration maxStale) {
+  OutageGrace(ServerKind kind, Duration maxStale) {
+    this.reason = kind.source() + " is catching up after an outage";
     this.maxStaleNanos = maxStale.toNanos();
     this.lengthNanos = 2 * ServerMonitor.interval(maxStale).toNanos();
   }
@@ -52,7 +55,7 @@ final class OutageGrace {
     return nowNanos - leaderAtNanos > maxStaleNanos;
   }
 
-  private static Freshness behindSince(long sinceNanos) {
-    return Cause.INCOMPLETE.stale(sinceNanos, "Consul is catching up after an outage");
+  private Freshness behindSince(long sinceNanos) {
+    return Cause.INCOMPLETE.stale(sinceNanos, reason);
   }
 }

@@ -6,6 +6,7 @@ import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -25,6 +26,7 @@ final class QueryFollower {
 
   /** The collaborators that all followers of a catalog share. */
   record Context(
+      ServerKind kind,
       ConsulDriver driver,
       ServerMonitor monitor,
       QueryScheduler scheduler,
@@ -77,7 +79,7 @@ final class QueryFollower {
   }
 
   boolean followsEverything() {
-    return part instanceof AllServices;
+    return part.isEverything();
   }
 
   /** Returns whether the next request would only wait for a change of the result. */
@@ -154,11 +156,17 @@ final class QueryFollower {
     // A server's faults are logged once for all queries. Warn only of those specific to this query.
     boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
     log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
-        .log("could not read {} from Consul; retrying: {}", query, e.getMessage());
+        .log(
+            "could not read {} from {}; retrying: {}",
+            query,
+            context.kind().source(),
+            e.getMessage());
     warned |= ownFault;
+    // A confirmation fails at any server if the leader is at fault. And what one agent does not
+    // know although it passes the probe, the others do not know either.
     if (ServerGroup.mayWorkElsewhere(e)
-        && !query
-            .needsConfirmation()) { // a confirmation fails at any server if the leader is at fault
+        && !query.needsConfirmation()
+        && !query.isUnknownToAgent(e.kind())) {
       context.monitor().onFailure(server);
     }
     long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;

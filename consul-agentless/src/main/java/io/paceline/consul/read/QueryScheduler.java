@@ -6,6 +6,7 @@ import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import java.time.Duration;
@@ -164,6 +165,10 @@ final class QueryScheduler {
 
   /** Fetches the index of all checks and that of all services and nodes, with two empty reads. */
   private void readIndexes() {
+    if (servers.kind() == ServerKind.AGENT) { // it has no such indexes
+      onIndexes(List.of());
+      return;
+    }
     ConsulAddress server = monitor.server();
     ConsulRequest services =
         ConsulRequest.get(servers.requestDeadline(), "catalog", "services")

@@ -8,6 +8,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.read.CatalogPart.Result;
@@ -46,6 +47,9 @@ final class ReadEngine {
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
 
+  /** An agent fails the read of a service that it does not know, which may come back any time. */
+  private static final Duration AGENT_BACKOFF_LONGEST = Duration.ofSeconds(1);
+
   private final ServerGroup servers;
   private final ConsulCatalogConfig config;
   private final Interest interest;
@@ -81,10 +85,14 @@ final class ReadEngine {
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
     this.scheduler = new QueryScheduler(servers, monitor);
     this.sessions = new SessionWatch(servers, monitor, this::onVerdict);
-    this.publisher = new SnapshotPublisher(published, sessions::corrected);
+    this.publisher = new SnapshotPublisher(servers.kind(), published, sessions::corrected);
     this.context =
         new QueryFollower.Context(
-            servers.driver(), monitor, scheduler, new ReconnectJitter(servers.random()));
+            servers.kind(),
+            servers.driver(),
+            monitor,
+            scheduler,
+            new ReconnectJitter(servers.random()));
     this.server = monitor.server();
     configured.forEach(interest::onWatch);
     monitor.probe();
@@ -255,10 +263,12 @@ final class ReadEngine {
   }
 
   private void follow(String name) {
-    CatalogPart part = name.equals(ALL) ? new AllServices(servers) : new OneService(name, servers);
-    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    CatalogPart part = partFor(name);
+    Duration longest = servers.kind() == ServerKind.AGENT ? AGENT_BACKOFF_LONGEST : BACKOFF_LONGEST;
+    Backoff backoff = Backoff.withFullJitter(BACKOFF_FIRST, longest, servers.random());
     BlockingQuery rules =
         new BlockingQuery(
+            servers.kind(),
             part.path(),
             config,
             servers.config(),
@@ -270,6 +280,13 @@ final class ReadEngine {
     running.put(name, query);
     query.start();
     show(name, query);
+  }
+
+  private CatalogPart partFor(String name) {
+    if (servers.kind() == ServerKind.AGENT) {
+      return new AgentPart(name, Long.toHexString(servers.random().nextLong()), servers);
+    }
+    return name.equals(ALL) ? new AllServices(servers) : new OneService(name, servers);
   }
 
   private void end(String name) {
@@ -305,13 +322,14 @@ final class ReadEngine {
   private void publish() {
     started = started || hasResult(ALL) || configured.stream().allMatch(this::hasResult);
     LeaderContact contact = monitor.contact();
+    ServerKind kind = servers.kind();
     if (contact == null || !started) {
       Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.NOT_LOADED;
-      publisher.publish(cause.unknown(LeaderContact.NO_RESPONSE));
+      publisher.publish(cause.unknown(kind.noResponse()));
     } else {
       publisher.publish(
           monitor.corrected(
-              contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE)));
+              contact.freshness(servers.nanoTime(), config.maxStale(), kind, kind.noResponse())));
     }
   }
 

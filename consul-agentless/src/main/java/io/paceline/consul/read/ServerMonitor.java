@@ -5,6 +5,7 @@ import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.ratelimit.Backoff;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * query is silent both when nothing changes and when its server is frozen or cut off from the
  * leader. A probe tells the two apart. This class belongs to the driver's thread.
  */
-final class ServerMonitor {
+public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
@@ -49,12 +50,12 @@ final class ServerMonitor {
   private int failures;
 
   /** Selects a server. The listener is called after each round of probes. */
-  ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
+  public ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
     this.servers = servers;
     this.onProbed = onProbed;
     this.interval = interval(maxStale);
     this.recentFailureUntilNanos = servers.nanoTime();
-    this.grace = new OutageGrace(maxStale);
+    this.grace = new OutageGrace(servers.kind(), maxStale);
     this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
     this.nextRound = new Alarm(servers.driver(), this::probe);
     this.selected = servers.pick(null);
@@ -69,7 +70,7 @@ final class ServerMonitor {
   }
 
   /** Returns the server for the next request. */
-  ConsulAddress server() {
+  public ConsulAddress server() {
     return selected;
   }
 
@@ -114,7 +115,7 @@ final class ServerMonitor {
   }
 
   /** Records that a query has failed in a way that another server might avoid. */
-  void onFailure(ConsulAddress failed) {
+  public void onFailure(ConsulAddress failed) {
     noteFailure();
     ConsulAddress other = servers.pick(failed);
     if (selected.equals(failed) && !other.equals(failed)) {
@@ -127,7 +128,7 @@ final class ServerMonitor {
   }
 
   /** Starts a round of probes. Each round schedules the next one. */
-  void probe() {
+  public void probe() {
     round = probeOrReplace(selected);
     round.onResult(this::onRound, failure -> onRound(false));
   }
@@ -182,17 +183,22 @@ final class ServerMonitor {
               contact = response.get();
               selected = contact.server();
               log.info(
-                  "switching to Consul server {}, because {} is unreachable or behind its leader",
+                  "switching to {} {}, because {} is unreachable or not current",
+                  servers.kind().server(),
                   selected,
                   current);
               return Pending.of(true);
             });
   }
 
-  /** Returns the probe: a read of the checks of a nonexistent node, which needs no ACL rule. */
+  /**
+   * Returns the probe: a read of something nonexistent, which needs no ACL rule. An agent is asked
+   * for a service, because a read of a node would make it load all of Consul's catalog.
+   */
   ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
-    return ConsulRequest.get(timeout, "health", "node", "_probe").with(ReadConsistency.STALE);
+    String what = servers.kind() == ServerKind.AGENT ? "service" : "node";
+    return ConsulRequest.get(timeout, "health", what, "_probe").with(ReadConsistency.STALE);
   }
 
   private Pending<Optional<LeaderContact>> probe(ConsulAddress server) {
@@ -205,12 +211,14 @@ final class ServerMonitor {
                     LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE)))
         .recover(
             e -> {
-              log.debug("could not probe Consul server {}: {}", server, e.getMessage());
+              log.debug(
+                  "could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());
               return Pending.of(Optional.empty());
             });
   }
 
-  void close() {
+  /** Ends the probes. */
+  public void close() {
     round.cancel();
     nextRound.cancel();
   }

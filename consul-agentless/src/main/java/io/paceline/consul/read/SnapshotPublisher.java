@@ -12,6 +12,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.collect.AsciiTrie;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.read.CatalogPart.Result;
 import io.paceline.validation.Names;
 import java.util.ArrayList;
@@ -33,9 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It belongs to the driver's thread.
  */
 final class SnapshotPublisher {
-  private static final Freshness NOT_FOLLOWED =
-      Cause.NOT_LOADED.unknown("not yet read from Consul");
-
+  private final Freshness notFollowed;
   private final MemorySource published;
   private final UnaryOperator<ServiceEntry> correction;
   private final SnapshotBuilder builder = new SnapshotBuilder();
@@ -51,17 +50,23 @@ final class SnapshotPublisher {
   private @Nullable OwnInstances own;
 
   /** Creates a publisher that applies the correction to each of Consul's entries. */
-  SnapshotPublisher(MemorySource published, UnaryOperator<ServiceEntry> correction) {
+  SnapshotPublisher(
+      ServerKind kind, MemorySource published, UnaryOperator<ServiceEntry> correction) {
+    this.notFollowed = notRead(kind);
     this.published = published;
     this.correction = correction;
-    builder.freshness(NOT_FOLLOWED);
+    builder.freshness(notFollowed);
+  }
+
+  private static Freshness notRead(ServerKind kind) {
+    return Cause.NOT_LOADED.unknown("not yet read from " + kind.source());
   }
 
   /** Returns the snapshot of a catalog that has read nothing. */
-  static CatalogSnapshot initial() {
+  static CatalogSnapshot initial(ServerKind kind) {
     SnapshotBuilder empty = new SnapshotBuilder();
-    empty.freshness(NOT_FOLLOWED);
-    return new Snapshot(0, empty.snapshot(), NOT_FOLLOWED, false, AsciiTrie.empty());
+    empty.freshness(notRead(kind));
+    return new Snapshot(0, empty.snapshot(), notRead(kind), false, AsciiTrie.empty());
   }
 
   /** Returns the listeners that get the name of each service that the next snapshot may change. */
@@ -108,7 +113,7 @@ final class SnapshotPublisher {
       return;
     }
     if (query.equals(ALL)) {
-      builder.freshness(NOT_FOLLOWED);
+      builder.freshness(notFollowed);
     } else {
       builder.resetFreshness(query);
       withOwnQuery = withOwnQuery.without(query);

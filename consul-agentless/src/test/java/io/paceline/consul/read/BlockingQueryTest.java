@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -42,6 +43,7 @@ final class BlockingQueryTest {
 
   private BlockingQuery followed(ReadConsistency consistency) {
     return new BlockingQuery(
+        ServerKind.CONSUL,
         List.of("health", "service", "web"),
         ConsulCatalogConfig.builder().consistency(consistency).build(),
         ConsulConfig.of("a"),

@@ -3,12 +3,13 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class OutageGraceTest {
-  private final OutageGrace grace = new OutageGrace(Duration.ofSeconds(30));
+  private final OutageGrace grace = new OutageGrace(ServerKind.CONSUL, Duration.ofSeconds(30));
 
   private static long at(long second) {
     return Duration.ofSeconds(second).toNanos();

@@ -10,9 +10,11 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.access.Right;
 import io.paceline.http.agent.AgentServiceApi;
+import io.paceline.http.agent.LeaseApi;
 import io.paceline.http.agent.RegistryApi;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
+import io.paceline.http.blocking.Watchers;
 import io.paceline.http.catalog.CatalogApi;
 import io.paceline.http.catalog.FederatedReads;
 import io.paceline.http.catalog.PacelineApi;
@@ -44,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,9 +65,11 @@ public final class HttpApi implements HttpHandler {
   private static final Optional<String> NO_ACLS = Optional.of("allow");
 
   private final Router router;
+  private final LeaseApi leases;
   private final UnaryOperator<HttpReply> addAclPolicy;
 
-  private HttpApi(Router router, Optional<ConsulAcls> acls) {
+  private HttpApi(Router router, LeaseApi leases, Optional<ConsulAcls> acls) {
+    this.leases = leases;
     this.router = router;
     this.addAclPolicy =
         reply -> withAclPolicy(reply, acls.isPresent() ? acls.get().defaultPolicy() : NO_ACLS);
@@ -95,6 +100,11 @@ public final class HttpApi implements HttpHandler {
   /** See {@link Router#rights}. */
   public Map<String, Right> rights() {
     return router.rights();
+  }
+
+  /** Call it before the agent stops; see {@link LeaseApi#handOver}. */
+  public CompletableFuture<Void> handOverLeases() {
+    return leases.handOver();
   }
 
   /** Never fails: an error becomes a response with a status of 400 or above. */
@@ -210,6 +220,7 @@ public final class HttpApi implements HttpHandler {
               catalog, RequestPool.EXECUTOR, reply -> withAclPolicy(reply, cachedPolicy));
       agent.watch(blocking::onChange);
 
+      LeaseApi leases = new LeaseApi(agent, acls.isPresent());
       Router.Builder routes = Router.builder().afterWrite(catalog.source()::caughtUp);
       if (passThrough.isPresent()) {
         passThrough.get().addTo(routes); // the servers apply their ACLs themselves
@@ -220,16 +231,19 @@ public final class HttpApi implements HttpHandler {
       if (acls.isPresent()) {
         ConsulAcls consul = acls.get();
         routes.wrapped(
-            consul.guard(registry, node), guarded -> addOwnRoutes(guarded, agent, blocking));
+            consul.guard(registry, node),
+            guarded -> addOwnRoutes(guarded, agent, blocking, leases));
       } else {
-        addOwnRoutes(routes, agent, blocking);
+        addOwnRoutes(routes, agent, blocking, leases);
       }
-      return new HttpApi(routes.build(), acls);
+      return new HttpApi(routes.build(), leases, acls);
     }
 
     /** The endpoints that the agent answers itself. */
-    private void addOwnRoutes(Router.Builder routes, LocalAgent agent, BlockingQueries blocking) {
+    private void addOwnRoutes(
+        Router.Builder routes, LocalAgent agent, BlockingQueries blocking, LeaseApi leases) {
       new RegistryApi(registry, node, datacenter, checkTargets, acls.isPresent()).addTo(routes);
+      leases.addTo(routes);
       new AgentServiceApi(agent, blocking).addTo(routes);
       UnaryOperator<HttpHandler> federated =
           passThrough.isPresent()
@@ -237,8 +251,11 @@ public final class HttpApi implements HttpHandler {
               : UnaryOperator.identity();
       routes.wrapped(
           (path, right, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
+      Watchers watchers = new Watchers(Watchers.PATIENCE);
+      catalog.addReceiver(watchers::caughtUp);
       routes.wrapped(
-          (path, right, read) -> federated.apply(read), new HealthApi(agent, blocking)::addTo);
+          (path, right, read) -> watchers.tracking(federated.apply(read)),
+          new HealthApi(agent, blocking)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 
       new PrometheusTargetsApi(agent).addTo(routes);

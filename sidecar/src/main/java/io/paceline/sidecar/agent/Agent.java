@@ -375,9 +375,9 @@ public final class Agent implements AutoCloseable {
     if (earlier != null) {
       return earlier;
     }
-    paceline
-        .leave()
-        .orTimeout(LEAVE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+    api.handOverLeases()
+        .thenCompose(
+            moved -> paceline.leave().orTimeout(LEAVE_MAX.toMillis(), TimeUnit.MILLISECONDS))
         .whenComplete((ok, failure) -> onLeft(mine, failure));
     return mine;
   }
@@ -405,16 +405,13 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Asks the peers to wait for this agent's return, if it has {@code --restart-grace}. The future
-   * never fails.
+   * Lets the applications that are not members move to other agents. Then asks the peers to wait
+   * for this agent's return, if it has {@code --restart-grace}. The future never fails.
    */
   public CompletableFuture<Void> announceRestart() {
-    return restartGrace
-        .map(
-            grace ->
-                CompletableFuture.completedFuture(grace)
-                    .thenCompose(paceline.node()::announceRestart))
-        .orElseGet(() -> CompletableFuture.completedFuture(null))
+    return api.handOverLeases()
+        .thenCompose(
+            moved -> restartGrace.map(paceline.node()::announceRestart).orElse(Futures.DONE))
         .exceptionally(
             failure -> {
               log.warn("could not announce the restart; peers will not wait: {}", cause(failure));

@@ -42,7 +42,7 @@ class AgentTokensTest {
           Map.entry("GET /(debug/.*|v1/agent/monitor)", Right.OPERATE),
           Map.entry("GET .*", Right.READ),
           Map.entry(
-              "PUT /v1/(agent/(service/|check/|maintenance)|catalog/|paceline/drain).*",
+              "PUT /v1/(agent/(service/|check/|maintenance)|catalog/|paceline/(drain|lease|ack)).*",
               Right.REGISTER),
           // These answer 501, or are passed through: see ForwardedRightsTest.
           Map.entry(

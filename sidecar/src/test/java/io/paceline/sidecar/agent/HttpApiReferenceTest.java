@@ -116,6 +116,10 @@ class HttpApiReferenceTest {
     call(200, "PUT /drain/{id}", "web", "");
     call(200, "PUT /drain", "", "");
     assertThat(call(200, "GET /services", "", "")).contains("DrainingUntil");
+    call(200, "PUT /lease", "", "{\"Service\": {\"Service\": \"cart\", \"ID\": \"cart\"}}");
+    call(200, "PUT /lease/{id}", "cart?wait=1ms", "");
+    call(200, "PUT /acknowledged", "", "");
+    assertThat(call(200, "GET /health", "", "")).contains("_lease:cart");
     call(200, "PUT /tags", "", "{\"Set\": {\"role\": \"db\"}, \"Delete\": [\"old\"]}");
     call(200, "PUT /query/{name}", "uptime?timeout=50ms", "payload");
     call(200, "GET /rtt/{member}", "a", "");
@@ -136,6 +140,7 @@ class HttpApiReferenceTest {
     call(400, "GET /changes", "?topic=weather", "");
     call(400, "PUT /tags", "", "{\"Delete\": [\"dc\"]}");
     call(404, "PUT /drain/{id}", "unknown", "");
+    call(404, "PUT /lease/{id}", "web", "");
     call(404, "GET /why/{member}", "unknown", "");
     call(500, "GET /services", "?dc=unknown", "");
   }

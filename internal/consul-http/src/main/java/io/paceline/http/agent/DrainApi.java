@@ -5,6 +5,7 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.json.AcknowledgementsJson;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.access.Right;
 import io.paceline.http.registration.ScopedRegistry;
@@ -35,8 +36,6 @@ final class DrainApi {
   private static final int GATEWAY_TIMEOUT = 504;
 
   private static final Acknowledgements NOTHING_TO_DRAIN = Acknowledgements.of(0, List.of());
-
-  private record Outcome(int acknowledged, List<String> missing) {}
 
   private final ServiceRegistry registry;
 
@@ -104,7 +103,7 @@ final class DrainApi {
   }
 
   private static HttpReply reply(HttpCall call, Acknowledgements outcome) {
-    HttpReply json = HttpReply.json(call, new Outcome(outcome.received(), outcome.missing()));
+    HttpReply json = HttpReply.json(call, AcknowledgementsJson.of(outcome));
     return outcome.isComplete() ? json : HttpReply.of(GATEWAY_TIMEOUT, json.headers(), json.body());
   }
 

@@ -231,7 +231,8 @@ public final class BlockingQueries {
     }
   }
 
-  static Duration wait(HttpCall call) {
+  /** Returns the time in {@code ?wait=}, with Consul's default and limit. */
+  public static Duration wait(HttpCall call) {
     String text = call.parameter("wait").orElse("");
     if (text.isEmpty()) {
       return WAIT_DEFAULT;

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Identifies a read: its path and the parameters that affect the content of the response. */
 record QueryKey(String path, Map<String, List<String>> parameters) {
   private static final Set<String> IGNORED =
-      Set.of("index", "hash", "wait", "token", "stale", "consistent", "cached");
+      Set.of("index", "hash", "wait", "token", "stale", "consistent", "cached", Watchers.PARAMETER);
 
   private static final int OVERHEAD_BYTES = 300;
   private static final int PARAMETER_OVERHEAD_BYTES = 150;

@@ -229,7 +229,7 @@ public final class CatalogRead {
   }
 
   /** All instances of all services, by service. */
-  List<ServiceEntry> everything() {
+  public List<ServiceEntry> everything() {
     return catalog.services().stream()
         .map(view -> view.select(this::admits))
         .flatMap(Collection::stream)

@@ -47,6 +47,7 @@ public final class HealthApi {
     routes.get("/v1/health/checks/", Right.READ, imports.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
+    get(routes, "/v1/paceline/health", this::everything);
   }
 
   /** A read that shows one service only. */
@@ -111,6 +112,16 @@ public final class HealthApi {
         call.rest(),
         entries.stream()
             .map(health -> HealthEntryJson.of(health.entry(), health.checks()))
+            .toList());
+  }
+
+  /** The instances of all services, each as {@link #service} shows it. */
+  private HttpReply everything(HttpCall call) {
+    CatalogRead read = new CatalogRead(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    return read.reply(
+        read.everything().stream()
+            .map(entry -> HealthEntryJson.of(entry, shown.of(entry)))
             .toList());
   }
 

@@ -6,6 +6,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.LeaseJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
@@ -57,6 +58,7 @@ record RoutePermissions(ServiceRegistry registry) {
         || route.startsWith("/v1/catalog/node")
         || route.startsWith("/v1/catalog/connect/")
         || route.startsWith("/v1/coordinate/node")
+        || route.equals("/v1/paceline/health")
         || route.equals(MEMBERS)
         || route.equals("/v1/agent/services")
         || route.equals("/v1/agent/checks");
@@ -95,8 +97,16 @@ record RoutePermissions(ServiceRegistry registry) {
               call -> toRegister(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class)));
       case "/v1/agent/service/deregister/",
           "/v1/agent/service/maintenance/",
+          "/v1/paceline/lease/",
           "/v1/paceline/drain/" ->
           needs(call -> toChange(call.rest()));
+      case "/v1/paceline/lease" ->
+          needs(
+              call ->
+                  toRegister(
+                      ConsulJson.readRequest(call.body(), LeaseJson.class)
+                          .service()
+                          .toDefinition()));
       case "/v1/paceline/drain" -> needs(call -> toChangeOwnServices());
       case "/v1/agent/check/register" ->
           needs(

@@ -75,18 +75,24 @@ public record ServiceDefinitionJson(
             .port(port)
             .taggedAddresses(ServiceAddressJson.validated(taggedAddresses))
             .enableTagOverride(enableTagOverride)
-            .transport(transport == null ? Transport.TCP : parseTransport(transport))
             .tags(tags)
-            .attributes(txtAttributes())
             .meta(meta)
-            .weights(weights == null ? Weights.DEFAULT : weights.validated())
-            .zone(zone.isEmpty() && locality != null ? locality.zone : zone)
-            .warmUp(parseTime("WarmUp", warmUp));
+            .weights(weights == null ? Weights.DEFAULT : weights.validated());
+    return addExtras(instance).build();
+  }
+
+  /** Sets the fields that Paceline adds. */
+  ServiceInstance.Builder addExtras(ServiceInstance.Builder instance) {
+    instance
+        .transport(transport == null ? Transport.TCP : parseTransport(transport))
+        .attributes(txtAttributes())
+        .zone(zone.isEmpty() && locality != null ? locality.zone : zone)
+        .warmUp(parseTime("WarmUp", warmUp));
     Duration draining = parseTime("Drain", drain);
     if (!draining.isZero()) {
       instance.drainingUntil(Instant.now().plus(draining));
     }
-    return instance.build();
+    return instance;
   }
 
   /**

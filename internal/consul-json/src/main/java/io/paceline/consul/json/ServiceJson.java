@@ -8,8 +8,11 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
 import io.paceline.consul.json.Unsupported.Feature;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ public record ServiceJson(
     @Nullable String transport,
     @Nullable String zone,
     @Nullable String warmUp,
+    @Nullable String startedAt,
     @Nullable String drainingUntil,
     @Nullable String drain,
     ServiceDefinitionJson.@Nullable Place locality,
@@ -75,6 +79,7 @@ public record ServiceJson(
         extras.transport(),
         extras.zone(),
         extras.warmUp(),
+        instance.startedAt().map(Instant::toString).orElse(null),
         extras.drainingUntil(),
         null,
         null,
@@ -101,6 +106,7 @@ public record ServiceJson(
         instance.port(),
         knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null,
         instance.enableTagOverride() ? Boolean.TRUE : null,
+        null,
         null,
         null,
         null,
@@ -149,6 +155,23 @@ public record ServiceJson(
         .taggedAddresses(ServiceAddressJson.usable(requireNonNullElse(taggedAddresses, Map.of())))
         .enableTagOverride(Boolean.TRUE.equals(enableTagOverride))
         .weights(weights == null ? Weights.DEFAULT : weights.clamped());
+  }
+
+  /**
+   * Like {@link #toInstance}, with the fields that Paceline adds. It reverses {@link #of}.
+   *
+   * @throws IllegalArgumentException if one of those fields is invalid
+   */
+  public ServiceInstance.Builder toInstanceWithExtras() {
+    ServiceInstance.Builder instance = toDefinition().addExtras(toInstance());
+    try {
+      Optional.ofNullable(startedAt).map(Instant::parse).ifPresent(instance::startedAt);
+      Optional.ofNullable(drainingUntil).map(Instant::parse).ifPresent(instance::drainingUntil);
+    } catch (DateTimeException | ArithmeticException e) {
+      throw new IllegalArgumentException(
+          "StartedAt and DrainingUntil must be times such as 2030-01-31T12:00:00Z", e);
+    }
+    return instance;
   }
 
   /** The service of a client's request, as if it were registered at the agent. */

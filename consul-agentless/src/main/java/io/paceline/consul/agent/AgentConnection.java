@@ -1,0 +1,163 @@
+package io.paceline.consul.agent;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.read.ConsulSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a process that is not a member to Paceline's agents. Their catalog is read by the engine
+ * that reads Consul's, and a {@link LeaseEngine} registers the local services. Thread-safe.
+ */
+public final class AgentConnection implements AutoCloseable {
+  static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
+
+  private static final ConsulCatalogConfig READS = ConsulCatalogConfig.builder().build();
+  private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
+
+  private final ServerGroup agents;
+  private final SharedThreads.Lease sharedThreads;
+  private final CatalogFront catalog;
+  private final Cluster local;
+  private final String address;
+
+  private volatile boolean active;
+
+  // These belong to the driver's thread. A process that only reads has no engine.
+  private @Nullable LeaseEngine engine;
+  private boolean hasLeft;
+
+  /**
+   * Starts reading, without waiting for an agent. Nothing is registered before {@link #register}.
+   *
+   * @param local the services of this process
+   * @param address of the instances that have none; empty for that of the agent's node
+   */
+  public AgentConnection(ConsulConfig config, Cluster local, String address) {
+    this.agents = ServerGroup.of(ServerKind.AGENT, config);
+    this.sharedThreads = SharedThreads.lease();
+    this.catalog = CatalogFront.open(new ConsulSource(agents, READS));
+    this.local = local;
+    this.address = address;
+  }
+
+  /**
+   * Checks that an agent can register the instance for this process.
+   *
+   * @throws IllegalArgumentException if it is on an external node
+   */
+  public static void requireValid(ServiceInstance instance) {
+    if (instance.externalNode().isPresent()) {
+      throw new IllegalArgumentException(
+          "only a member can register an external node; give instance %s an address instead"
+              .formatted(instance.id()));
+    }
+  }
+
+  /** Returns the agents' catalog, which has only the services that are in use. */
+  public CatalogFront catalog() {
+    return catalog;
+  }
+
+  /** Keeps the local services registered from now on. Call it once. */
+  public void register() {
+    active = true;
+    ((LocalRegistry) local.registry()).addAcknowledger(this::acknowledged);
+    local.catalog().watchAll(changed -> update(), agents.driver());
+  }
+
+  private void update() {
+    List<ServiceInstance> instances = hasLeft ? List.of() : local.registry().registrations();
+    if (engine == null && !instances.isEmpty()) {
+      engine = new LeaseEngine(agents, READS.maxStale());
+    }
+    if (engine != null) {
+      engine.update(instances.stream().map(this::atAgent).toList());
+    }
+  }
+
+  /** Many processes share the agent's node, so the IDs get this one's name as a suffix. */
+  private ServiceInstance atAgent(ServiceInstance instance) {
+    String suffix = "@" + local.localName();
+    List<CheckReport> checks =
+        instance.checks().stream()
+            .map(
+                check ->
+                    CheckReport.builder(check.id() + suffix, check.status())
+                        .name(check.name())
+                        .notes(check.notes())
+                        .output(check.output())
+                        .build())
+            .toList();
+    return instance.toBuilder()
+        .id(instance.id() + suffix)
+        .address(instance.address().orElse(address))
+        .checks(checks)
+        .build();
+  }
+
+  private CompletableFuture<Acknowledgements> acknowledged() {
+    return await(
+        Acknowledgements.TIME_LIMIT,
+        NOT_ACKNOWLEDGED,
+        () -> {
+          update(); // the watch may not have run yet
+          return engine == null ? Pending.of(Acknowledgements.NONE) : engine.acknowledged();
+        });
+  }
+
+  /**
+   * Drains the local services, and then removes them from the agent. The catalog still answers
+   * afterwards.
+   *
+   * @return completes within five seconds, and never fails
+   */
+  public CompletableFuture<Void> leave() {
+    if (!active) {
+      return Futures.DONE;
+    }
+    return local
+        .registry()
+        .drainAll()
+        .exceptionally(closed -> NOT_ACKNOWLEDGED)
+        .thenCompose(drained -> await(RELEASE_MAX, Pending.Done.DONE, this::release))
+        .thenRun(() -> active = false);
+  }
+
+  private Pending<Pending.Done> release() {
+    hasLeft = true;
+    update();
+    return engine == null ? Pending.done() : engine.settled();
+  }
+
+  /** The result completes on a shared thread, with the fallback if the work fails or is late. */
+  private <T> CompletableFuture<T> await(Duration limit, T fallback, Supplier<Pending<T>> work) {
+    return SharedThreads.completeAfter(limit, agents.submit(work), fallback)
+        .handleAsync(
+            (result, failure) -> failure == null ? result : fallback, SharedThreads.EXECUTOR);
+  }
+
+  /** Closes the connections. Unless {@link #leave} came first, the agent sees a crash. */
+  @Override
+  public void close() {
+    active = false;
+    catalog.close();
+    agents.close();
+    sharedThreads.close();
+  }
+}

@@ -1,0 +1,229 @@
+package io.paceline.consul.agent;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.Pending.Done;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.json.AcknowledgementsJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.GoDuration;
+import io.paceline.consul.json.LeaseJson;
+import io.paceline.consul.read.ServerMonitor;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.ratelimit.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps the instances of this process registered at one of several agents. It belongs to the
+ * driver's thread.
+ *
+ * <p>Each instance has a <em>lease</em>: after registering it, the engine always has a renewal open
+ * at the agent. The agent removes the instance when that connection closes, and fails the renewal
+ * when it is about to stop. After a failure, the {@link ServerMonitor} selects another agent. The
+ * instance is registered there, and is deregistered at the former agent only when the members have
+ * acknowledged that. So a caller sees it twice for a moment, but never misses it.
+ */
+final class LeaseEngine {
+  private static final Logger log = LoggerFactory.getLogger(LeaseEngine.class);
+
+  /** An agent lets a lease expire after 15 s, so a frozen one is left before that. */
+  private static final Duration HOLD = Duration.ofSeconds(5);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(2);
+
+  private final ServerGroup agents;
+  private final ServerMonitor monitor;
+  private final Map<String, Lease> leases = new LinkedHashMap<>();
+  private final List<Pending<Done>> awaitingSettled = new ArrayList<>();
+
+  /** Starts to probe the agents, as often as {@code maxStale} demands of a reader. */
+  LeaseEngine(ServerGroup agents, Duration maxStale) {
+    this.agents = agents;
+    this.monitor = new ServerMonitor(agents, maxStale, this::onProbed);
+    monitor.probe();
+  }
+
+  /** Makes the agent have exactly these instances of this process. */
+  void update(List<ServiceInstance> instances) {
+    Map<String, ServiceInstance> wanted = new HashMap<>();
+    for (ServiceInstance instance : instances) {
+      wanted.put(instance.id(), instance);
+      leases.computeIfAbsent(instance.id(), Lease::new);
+    }
+    List.copyOf(leases.values()).forEach(lease -> lease.want(wanted.get(lease.id)));
+  }
+
+  /** Completes when an agent has accepted or refused each change so far. */
+  Pending<Done> settled() {
+    Pending<Done> settled = new Pending<>();
+    settled.onCancel(() -> awaitingSettled.remove(settled));
+    awaitingSettled.add(settled);
+    completeIfSettled();
+    return settled;
+  }
+
+  private void completeIfSettled() {
+    if (leases.values().stream().allMatch(Lease::isSettled)) {
+      List<Pending<Done>> waiting = List.copyOf(awaitingSettled);
+      awaitingSettled.clear();
+      waiting.forEach(settled -> settled.complete(Done.DONE));
+    }
+  }
+
+  /** Completes when the members have acknowledged the changes so far, or have failed to. */
+  Pending<Acknowledgements> acknowledged() {
+    return settled()
+        .then(done -> awaitMembers(monitor.server()))
+        .map(
+            outcome ->
+                leases.values().stream().anyMatch(lease -> lease.refused)
+                    ? outcome.and(AgentConnection.NOT_ACKNOWLEDGED)
+                    : outcome);
+  }
+
+  private Pending<Acknowledgements> awaitMembers(ConsulAddress agent) {
+    return agents
+        .sendTo(agent, ConsulRequest.put(TIMEOUT, "", "paceline", "acknowledged"))
+        .map(response -> response.as(AcknowledgementsJson.class).toOutcome());
+  }
+
+  private void onProbed() {
+    List.copyOf(leases.values()).forEach(Lease::followSelectedAgent);
+  }
+
+  /** One instance. It has at most one request in progress, which {@link #next} chooses. */
+  private final class Lease {
+    private final String id;
+    private final Alarm retry = new Alarm(agents.driver(), this::next);
+    private final Backoff backoff =
+        Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, agents.random());
+
+    /** The agents that have the instance, or may have it because a response was lost. */
+    private final Set<ConsulAddress> holders = new LinkedHashSet<>();
+
+    private @Nullable ServiceInstance wanted; // null if it is to be removed
+    private ConsulAddress agent = monitor.server();
+    private boolean registered; // whether that agent has what is wanted
+    private boolean refused;
+    private Pending<?> request = Pending.done();
+
+    Lease(String id) {
+      this.id = id;
+    }
+
+    void want(@Nullable ServiceInstance instance) {
+      if (!Objects.equals(instance, wanted)) {
+        wanted = instance;
+        registered = false;
+        refused = false;
+        next();
+      }
+    }
+
+    void followSelectedAgent() {
+      if (wanted != null && !agent.equals(monitor.server())) {
+        next();
+      }
+    }
+
+    boolean isSettled() {
+      return registered || refused;
+    }
+
+    private void next() {
+      request.cancel();
+      retry.cancel();
+      registered &= agent.equals(monitor.server());
+      agent = monitor.server();
+      if (wanted == null) {
+        request = release();
+        return;
+      }
+      Pending<Done> step = !registered ? register(wanted) : holders.size() > 1 ? move() : renew();
+      request = step;
+      step.onResult(done -> next(), this::onFailure);
+    }
+
+    private Pending<Done> register(ServiceInstance instance) {
+      holders.add(agent);
+      String body = ConsulJson.write(LeaseJson.of(instance));
+      return agents
+          .sendTo(agent, ConsulRequest.put(TIMEOUT, body, "paceline", "lease"))
+          .thenRun(
+              () -> {
+                log.debug("registered instance {} at agent {}", id, agent);
+                registered = true;
+                refused = false;
+                completeIfSettled();
+              });
+    }
+
+    /** It does not wait for the former agents: one that is frozen would delay the renewal. */
+    private Pending<Done> move() {
+      return awaitMembers(agent)
+          .thenRun(
+              () -> {
+                log.info("moved instance {} to agent {}", id, agent);
+                holders.stream().filter(former -> !former.equals(agent)).forEach(this::deregister);
+                holders.retainAll(Set.of(agent));
+              });
+    }
+
+    private Pending<Done> renew() {
+      ConsulRequest renewal =
+          ConsulRequest.put(HOLD.plus(TIMEOUT), "", "paceline", "lease", id)
+              .with("wait", GoDuration.text(HOLD));
+      return agents.sendTo(agent, renewal).thenRun(backoff::reset);
+    }
+
+    private Pending<Done> release() {
+      List<Pending<ConsulResponse>> all = holders.stream().map(this::deregister).toList();
+      // After a failure, the instance stays at that agent until its lease ends.
+      Pending<Done> released =
+          Pending.forEach(all, one -> one.handle(ok -> Pending.done(), e -> Pending.done()));
+      return released.thenRun(
+          () -> {
+            leases.remove(id);
+            completeIfSettled();
+          });
+    }
+
+    private Pending<ConsulResponse> deregister(ConsulAddress holder) {
+      return agents.sendTo(
+          holder, ConsulRequest.put(TIMEOUT, "", "agent", "service", "deregister", id));
+    }
+
+    private void onFailure(ConsulException e) {
+      boolean isRefusal = e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+      log.atLevel(isRefusal && !refused ? Level.WARN : Level.DEBUG)
+          .log("could not register instance {}; retrying: {}", id, e.getMessage());
+      registered = false;
+      refused = isRefusal;
+      if (ServerGroup.mayWorkElsewhere(e)) {
+        monitor.onFailure(agent);
+      }
+      retry.set(backoff.nextNanos());
+      completeIfSettled();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.paceline.consul.read;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.mapping.HealthResponse;
+import io.paceline.consul.status.ConsulException;
+import java.util.List;
+
+/**
+ * The instances of one service or of all, from an agent of Paceline.
+ *
+ * @param name a service, or {@link CatalogSource#ALL}
+ * @param watcher identifies this query, so that the agent can tell when it has received a drain
+ */
+record AgentPart(String name, String watcher, ServerGroup agents) implements CatalogPart {
+  @Override
+  public List<String> path() {
+    return isEverything() ? List.of("paceline", "health") : List.of("health", "service", name);
+  }
+
+  @Override
+  public boolean isEverything() {
+    return name.equals(CatalogSource.ALL);
+  }
+
+  @Override
+  public Pending<Result> read(ConsulAddress agent, ConsulRequest request) {
+    return agents.sendTo(agent, request.with("watcher", watcher)).map(AgentPart::decode);
+  }
+
+  private static Result decode(ConsulResponse response) throws ConsulException {
+    List<ServiceEntry> entries = HealthResponse.parseOfAgent(response.body());
+    return new Result(
+        response.headers(), entries, entries.stream().map(ServiceEntry::node).toList());
+  }
+}

@@ -1,0 +1,206 @@
+package io.paceline.http.agent;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.json.AcknowledgementsJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.LeaseJson;
+import io.paceline.http.access.Right;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.registration.Registration;
+import io.paceline.http.registration.ScopedRegistry;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code /v1/paceline/lease}: the instances of applications that are not members. Thread-safe.
+ *
+ * <p>An application registers an instance, and then always has a renewal open, which the agent
+ * holds for a few seconds. That open request tells each side at once when the other one ends:
+ *
+ * <ul>
+ *   <li>If the application is killed, its kernel closes the connection, and the agent removes the
+ *       instance. If its host falls silent, the instance's TTL check turns critical instead.
+ *   <li>If the agent is about to stop, it responds with 503. The application registers at another
+ *       agent, and then deregisters here. The agent waits for that.
+ * </ul>
+ */
+public final class LeaseApi {
+  private static final Logger log = LoggerFactory.getLogger(LeaseApi.class);
+
+  private static final String CHECK_PREFIX = "_lease:";
+  private static final Duration HOLD_MAX = Duration.ofSeconds(5);
+  private static final Duration TTL = Duration.ofSeconds(15);
+  private static final Duration REMOVE_AFTER = Duration.ofMinutes(1);
+
+  /** Enough for an application to connect again, if only its connection has ended. */
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
+
+  /** An application waits for acknowledgements at its next agent, before it deregisters here. */
+  private static final Duration MOVE_TIME = Acknowledgements.TIME_LIMIT.plusSeconds(1);
+
+  private static final HttpReply STOPPING = HttpReply.text(503, "the agent is stopping");
+  private static final HttpReply DISCONNECTED = HttpReply.text(499, "the client has disconnected");
+
+  private final LocalAgent agent;
+  private final ServiceRegistry registry;
+  private final boolean keepsTokens;
+
+  /** For each instance, the reply to its renewal, while that is held or has lost its client. */
+  private final Map<String, CompletableFuture<HttpReply>> renewals = new ConcurrentHashMap<>();
+
+  private volatile boolean stopping;
+
+  /**
+   * Creates the endpoints.
+   *
+   * @param keepsTokens whether a service keeps the caller's token, to be written to Consul with it
+   */
+  public LeaseApi(LocalAgent agent, boolean keepsTokens) {
+    this.agent = agent;
+    this.registry = agent.registry();
+    this.keepsTokens = keepsTokens;
+  }
+
+  /** Adds the endpoints. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .write("/v1/paceline/lease", Right.REGISTER, this::register)
+        .put("/v1/paceline/lease/", Right.REGISTER, this::renew)
+        .put("/v1/paceline/acknowledged", Right.REGISTER, this::acknowledged);
+  }
+
+  private CompletionStage<HttpReply> register(HttpCall call) {
+    ServiceInstance instance = ConsulJson.readRequest(call.body(), LeaseJson.class).toInstance();
+    HealthCheck lease =
+        HealthCheck.ttl(TTL)
+            .id(CHECK_PREFIX + instance.id())
+            .name("Application is connected to its agent")
+            .initially(HealthStatus.PASSING)
+            .deregisterAfter(REMOVE_AFTER)
+            .build();
+    Registration registration =
+        new Registration(instance, List.of(lease), Optional.empty())
+            .withToken(keepsTokens ? call.aclToken().orElse("") : "");
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              if (stopping) {
+                return STOPPING;
+              }
+              registration.applyTo(draft, checkId -> true);
+              renewals.remove(instance.id());
+              return HttpReply.empty();
+            });
+  }
+
+  private CompletionStage<HttpReply> renew(HttpCall call) {
+    String id = call.rest();
+    RegisteredCheck lease = lease(id).orElse(null);
+    if (lease == null) {
+      return CompletableFuture.completedStage(HttpReply.text(404, "no lease has the ID " + id));
+    }
+    Duration wait = Collections.min(List.of(BlockingQueries.wait(call), HOLD_MAX));
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    call.caller().onDisconnect(() -> reply.complete(DISCONNECTED));
+    ScopedRegistry scoped = new ScopedRegistry(registry, call);
+    return scoped
+        .report(lease, CheckResult.PASSING)
+        .thenCompose(
+            renewed -> {
+              hold(scoped, id, reply);
+              return SharedThreads.completeAfter(wait, reply, HttpReply.empty());
+            });
+  }
+
+  private void hold(ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
+    renewals.put(id, reply);
+    if (stopping) {
+      reply.complete(STOPPING);
+    }
+    reply
+        .thenCompose(made -> made.equals(DISCONNECTED) ? expire(scoped, id, reply) : Futures.DONE)
+        .whenComplete((done, failure) -> renewals.remove(id, reply));
+  }
+
+  /** Removes an instance, unless its application comes back. If that fails, its TTL still ends. */
+  private CompletableFuture<Void> expire(
+      ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
+    return SharedThreads.completeAfter(RECONNECT_TIME, new CompletableFuture<Boolean>(), true)
+        .thenCompose(
+            waited ->
+                scoped.change(
+                    draft ->
+                        reply.equals(renewals.get(id))
+                            && lease(id).isPresent()
+                            && draft.deregister(id)))
+        .thenAccept(
+            removed -> {
+              if (removed) {
+                log.info("removed instance {}: its application has disconnected", id);
+              }
+            });
+  }
+
+  private Optional<RegisteredCheck> lease(String id) {
+    return Optional.ofNullable(registry.checks().get(CHECK_PREFIX + id))
+        .filter(lease -> lease.serviceId().equals(id) && lease.check().isTtl());
+  }
+
+  private CompletionStage<HttpReply> acknowledged(HttpCall call) {
+    call.caller().changesNothing();
+    return registry
+        .acknowledged()
+        .thenApply(outcome -> HttpReply.json(call, AcknowledgementsJson.of(outcome)));
+  }
+
+  /**
+   * Refuses all leases from now on, and completes when their applications have moved to other
+   * agents and the peers know that. The instances that have not moved after four seconds stay.
+   * Never fails.
+   */
+  public CompletableFuture<Void> handOver() {
+    stopping = true;
+    if (!hasLeases()) {
+      return Futures.DONE;
+    }
+    log.info("asking the applications that are registered here to move to other agents");
+    CompletableFuture<Void> moved = new CompletableFuture<>();
+    agent.watch(
+        () -> {
+          if (!hasLeases()) {
+            moved.complete(null);
+          }
+        });
+    renewals.values().forEach(reply -> reply.complete(STOPPING));
+    CompletableFuture<Void> known =
+        moved.thenCompose(done -> registry.acknowledged()).handle((outcome, failure) -> null);
+    return SharedThreads.completeAfter(MOVE_TIME, known, null);
+  }
+
+  /** An expired lease has no application that could move. */
+  private boolean hasLeases() {
+    return registry.registrations().stream()
+        .flatMap(instance -> instance.check(CHECK_PREFIX + instance.id()).stream())
+        .anyMatch(lease -> lease.status() == HealthStatus.PASSING);
+  }
+}

@@ -1,0 +1,80 @@
+package io.paceline.http.blocking;
+
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Lets a drain wait for the applications that follow the catalog through this agent. Thread-safe.
+ *
+ * <p>Such an application names each of its blocking queries with {@code ?watcher=}, and repeats the
+ * query when its load balancer has the response. So a watcher is up to date exactly while its query
+ * is held. From a response until the next query is held, it is <em>behind</em>.
+ */
+public final class Watchers {
+  /** How long a watcher counts as behind: as long as a drain waits for a listener in Java. */
+  public static final Duration PATIENCE = Duration.ofMillis(500);
+
+  static final String PARAMETER = "watcher";
+
+  private static final int ID_CHARS_MAX = 64;
+  private static final int BEHIND_MAX = 10_000;
+
+  private final Duration patience;
+
+  /** Each future completes when its watcher is up to date, or has taken too long. */
+  private final Map<String, CompletableFuture<Void>> behind = new HashMap<>(); // guarded by this
+
+  public Watchers(Duration patience) {
+    this.patience = patience;
+  }
+
+  /** Wraps the handler of a blocking query, and follows the watchers among its clients. */
+  public HttpHandler tracking(HttpHandler read) {
+    return call -> call.has(PARAMETER) ? track(call, read) : read.handle(call);
+  }
+
+  private CompletionStage<HttpReply> track(HttpCall call, HttpHandler read) {
+    String watcher = call.parameter(PARAMETER).orElse("");
+    if (watcher.length() > ID_CHARS_MAX) {
+      throw new HttpProblem(400, "?watcher may have at most " + ID_CHARS_MAX + " characters");
+    }
+    CompletableFuture<HttpReply> reply = read.handle(call).toCompletableFuture();
+    CompletionStage<HttpReply> noted = reply.thenApply(made -> onReply(watcher, made));
+    onQuery(watcher, reply);
+    return noted;
+  }
+
+  private synchronized void onQuery(String watcher, CompletableFuture<HttpReply> reply) {
+    CompletableFuture<Void> caughtUp = reply.isDone() ? null : behind.remove(watcher);
+    if (caughtUp != null) {
+      SharedThreads.complete(caughtUp, null);
+    }
+  }
+
+  private synchronized HttpReply onReply(String watcher, HttpReply reply) {
+    if (reply.status() == 200 && behind.size() < BEHIND_MAX && !behind.containsKey(watcher)) {
+      CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+      behind.put(watcher, caughtUp);
+      SharedThreads.completeAfter(patience, caughtUp, null)
+          .thenRun(() -> forget(watcher, caughtUp));
+    }
+    return reply;
+  }
+
+  private synchronized void forget(String watcher, CompletableFuture<Void> caughtUp) {
+    behind.remove(watcher, caughtUp);
+  }
+
+  /** Completes when the watchers that are behind now have caught up, or have taken too long. */
+  public synchronized CompletableFuture<Void> caughtUp() {
+    return CompletableFuture.allOf(behind.values().toArray(CompletableFuture<?>[]::new));
+  }
+}

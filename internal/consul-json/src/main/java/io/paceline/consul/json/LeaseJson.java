@@ -1,0 +1,30 @@
+package io.paceline.consul.json;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import java.util.List;
+
+/**
+ * The body of {@code PUT /v1/paceline/lease}: an instance, and the results of the checks that its
+ * own process runs.
+ */
+public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
+  /** Returns the description of an instance with its checks. */
+  public static LeaseJson of(ServiceInstance instance) {
+    return new LeaseJson(
+        ServiceJson.of(instance),
+        instance.checks().stream()
+            .map(check -> CheckJson.forServers("", instance.id(), instance.service(), check))
+            .toList());
+  }
+
+  /**
+   * Returns the instance, still without a node.
+   *
+   * @throws IllegalArgumentException naming the part and its value, if one is invalid
+   */
+  public ServiceInstance toInstance() {
+    List<CheckReport> results = checks.stream().map(CheckJson::toRegisteredReport).toList();
+    return service.toInstanceWithExtras().checks(results).build();
+  }
+}

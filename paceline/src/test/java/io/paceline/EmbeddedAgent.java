@@ -1,0 +1,64 @@
+package io.paceline;
+
+import io.paceline.gossip.transport.Faults;
+import io.paceline.http.HttpApi;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.server.HttpSecurity;
+import io.paceline.http.server.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A member with the agent's HTTP server. The secret of each of its tokens spells its rights. */
+final class EmbeddedAgent implements AutoCloseable {
+  final Paceline member;
+  final HttpApi api;
+  private final HttpServer server;
+  private final AtomicInteger renewals = new AtomicInteger();
+
+  EmbeddedAgent(String... seeds) throws IOException {
+    member = Paceline.builder().bind("127.0.0.1:0").join(seeds).start();
+    api = HttpApi.builder(member.catalog(), member.registry(), member.name()).build();
+    HttpSecurity tokens =
+        new HttpSecurity(
+            secret -> Optional.of(Identity.ofToken("application", Rights.parse(secret))),
+            Rights.NONE,
+            Optional.empty());
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    server = HttpServer.start(any, this::handle, tokens, new Faults(EmbeddedAgent.class));
+  }
+
+  private CompletionStage<HttpReply> handle(HttpCall call) {
+    CompletionStage<HttpReply> reply = api.handle(call);
+    if (call.path().startsWith("/v1/paceline/lease/")) {
+      renewals.incrementAndGet();
+    }
+    return reply;
+  }
+
+  /** Returns how many renewals of leases have arrived. */
+  int renewals() {
+    return renewals.get();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.address().getPort();
+  }
+
+  String seed() {
+    return "127.0.0.1:" + member.node().address().getPort();
+  }
+
+  /** Stops as in a crash. */
+  @Override
+  public void close() {
+    member.abort();
+    server.close();
+  }
+}

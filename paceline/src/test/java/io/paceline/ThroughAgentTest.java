@@ -1,0 +1,229 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.Weights;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.testing.Promise;
+import io.paceline.wiring.Parts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Applications that are not members, with real members and HTTP servers as their agents. */
+final class ThroughAgentTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final Parts parts = new Parts();
+
+  @AfterEach
+  void stop() {
+    parts.close();
+  }
+
+  private EmbeddedAgent agent(String... seeds) throws IOException {
+    return parts.add(new EmbeddedAgent(seeds));
+  }
+
+  private Paceline application(String token, EmbeddedAgent... agents) throws IOException {
+    String[] urls = Stream.of(agents).map(EmbeddedAgent::url).toArray(String[]::new);
+    Paceline application = Paceline.builder().agent(urls).agentToken(token).start();
+    parts.<AutoCloseable>add(application::abort);
+    return application;
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  private static List<ServiceEntry> orders(Paceline reader) {
+    return reader.catalog().lookup("orders").entries();
+  }
+
+  private static boolean holdsAny(EmbeddedAgent agent) {
+    return !agent.member.registry().registrations().isEmpty();
+  }
+
+  private static boolean allOrdersAre(HealthStatus health, Paceline reader) {
+    return orders(reader).stream()
+        .map(entry -> entry.instance().health())
+        .toList()
+        .equals(List.of(health));
+  }
+
+  @Test
+  void another_application_sees_all_that_was_registered() throws IOException {
+    EmbeddedAgent agent = agent();
+    Paceline owner =
+        parts.add(
+            Paceline.builder()
+                .agent(agent.url())
+                .agentToken("read,register:orders")
+                .node("shop-1")
+                .advertise("10.0.0.7")
+                .start());
+    Paceline reader = application("read", agent);
+
+    owner.register(
+        ServiceInstance.builder("orders")
+            .port(8080)
+            .tags("v2")
+            .meta(Map.of("management.port", "9090"))
+            .weights(Weights.of(5, 2))
+            .transport(Transport.UDP)
+            .zone("a")
+            .warmUp(Duration.ofMinutes(1))
+            .build());
+
+    eventually(() -> !orders(reader).isEmpty());
+    ServiceInstance seen = orders(reader).get(0).instance();
+    assertThat(seen)
+        .usingRecursiveComparison()
+        .ignoringFields("id", "node", "address", "taggedAddresses", "checks")
+        .isEqualTo(owner.registry().registrations().get(0));
+    assertThat(seen.id()).isEqualTo("orders@shop-1");
+    assertThat(seen.address()).contains("10.0.0.7");
+    assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void the_results_of_the_applications_checks_reach_the_cluster() throws IOException {
+    EmbeddedAgent agent = agent();
+    Paceline owner = application("read,register:orders", agent);
+    HealthCheck check = HealthCheck.ttl(Duration.ofHours(1)).id("ready").build();
+
+    owner.register(ServiceInstance.builder("orders").port(8080).build(), check);
+    owner.registry().report("orders", "ready", CheckResult.PASSING).join();
+    eventually(() -> allOrdersAre(HealthStatus.PASSING, agent.member));
+
+    owner.registry().report("orders", "ready", CheckResult.critical("no database")).join();
+    eventually(() -> allOrdersAre(HealthStatus.CRITICAL, agent.member));
+  }
+
+  @Test
+  void a_drain_takes_the_instance_from_the_choosers_of_other_applications() throws IOException {
+    EmbeddedAgent agent = agent();
+    ServiceRegistration first = application("read,register:orders", agent).register("orders", 8080);
+    application("read,register:orders", agent).register("orders", 8081);
+    Paceline caller = application("read", agent);
+    Callable<List<Integer>> eligible =
+        () ->
+            caller.service("orders").selection().entries().stream()
+                .map(ServiceEntry::port)
+                .toList();
+    eventually(() -> eligible.call().size() == 2);
+
+    first.drain();
+    eventually(() -> eligible.call().equals(List.of(8081)));
+    assertThat(orders(caller)).allMatch(entry -> entry.instance().health() == HealthStatus.PASSING);
+
+    first.close();
+    eventually(() -> orders(caller).size() == 1);
+  }
+
+  /** An expired TTL would leave the instance in the catalog for more than a minute. */
+  @Test
+  @Promise("S6")
+  void an_application_whose_connections_close_leaves_the_catalog() throws IOException {
+    EmbeddedAgent agent = agent();
+    Paceline owner = application("read,register:orders", agent);
+    owner.register("orders", 8080);
+    eventually(() -> agent.renewals() > 0);
+
+    owner.abort();
+
+    eventually(() -> !holdsAny(agent));
+  }
+
+  @Test
+  @Promise("S6")
+  void an_instance_leaves_a_stopping_agent_only_when_another_one_has_it() throws IOException {
+    EmbeddedAgent one = agent();
+    EmbeddedAgent two = agent(one.seed());
+    eventually(() -> one.member.node().members().size() == 2);
+    application("read,register:orders", one, two).register("orders", 8080);
+    eventually(() -> holdsAny(one) != holdsAny(two));
+    EmbeddedAgent stopping = holdsAny(one) ? one : two;
+    EmbeddedAgent other = holdsAny(one) ? two : one;
+
+    CompletableFuture<Void> handedOver = stopping.api.handOverLeases();
+
+    eventually(() -> !holdsAny(stopping));
+    assertThat(holdsAny(other)).isTrue();
+    assertThat(handedOver).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void registration_and_lookups_go_on_at_another_agent_after_a_crash() throws IOException {
+    EmbeddedAgent one = agent();
+    EmbeddedAgent two =
+        agent(); // not a peer, so it can have the instance only from the application
+    Paceline application = application("read,register:orders", one, two);
+    application.register("orders", 8080);
+    eventually(() -> holdsAny(one) != holdsAny(two));
+    EmbeddedAgent survivor = holdsAny(one) ? two : one;
+
+    (holdsAny(one) ? one : two).close();
+
+    List<String> itsNode = List.of(survivor.member.name());
+    eventually(
+        () -> orders(application).stream().map(at -> at.node().name()).toList().equals(itsNode));
+  }
+
+  @Test
+  void a_service_outside_the_token_is_never_acknowledged_and_harms_no_other() throws IOException {
+    EmbeddedAgent agent = agent();
+    Paceline owner = application("read,register:orders", agent);
+
+    owner.register("billing", 9090);
+    owner.register("orders", 8080);
+
+    eventually(() -> holdsAny(agent));
+    assertThat(owner.registry().acknowledged().join().missing()).contains("the agent");
+    assertThat(agent.member.registry().registrations())
+        .extracting(ServiceInstance::service)
+        .containsExactly("orders");
+  }
+
+  @Test
+  void a_service_that_the_token_may_not_read_is_unknown_with_that_reason() throws IOException {
+    Paceline application = application("register:orders", agent());
+
+    eventually(
+        () ->
+            application
+                .catalog()
+                .lookup("orders")
+                .freshness()
+                .reason()
+                .equals("the agent denies the read"));
+    assertThat(application.catalog().lookup("orders").isUnknown()).isTrue();
+    assertThatIllegalStateException().isThrownBy(application::node).withMessageContaining("agents");
+  }
+
+  @Test
+  void settings_that_contradict_the_agents_are_rejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().agent("127.0.0.1").join("seed")::validate)
+        .withMessage(
+            "join is for members, but with agent this process is not one: remove one of the two");
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().agent("127.0.0.1").agentCaFile(Path.of("ca"))::validate)
+        .withMessage("agentCaFile is given, so each address in agent must begin with https://");
+  }
+}
