@@ -276,6 +276,7 @@ final class AntiEntropy {
     }
     if (wants(nowNanos, theirs)) {
       wanted.add(log == null ? LogState.none(theirs.owner()) : wanted(log));
+      refused.onRequested(nowNanos, theirs.owner());
     }
   }
 

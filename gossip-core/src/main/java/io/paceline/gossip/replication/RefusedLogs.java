@@ -108,6 +108,14 @@ final class RefusedLogs {
     return refusal.services.contains(instance.service()) && instance.externalNode().isEmpty();
   }
 
+  /** Starts the back-off again, because the response may be too large to be received at all. */
+  void onRequested(long nowNanos, String owner) {
+    long retryAtNanos = nowNanos + CatalogLimits.REFUSAL_NANOS;
+    byOwner.computeIfPresent(
+        owner,
+        (name, last) -> new Refusal(last.state, retryAtNanos, last.freshness, last.services));
+  }
+
   void onMerged(OwnerLog log) {
     Refusal refusal = byOwner.get(log.owner());
     if (refusal != null

@@ -180,6 +180,20 @@ class CatalogBoundsTest {
   }
 
   @Test
+  void a_rejected_log_that_is_too_large_to_receive_is_not_requested_at_each_digest() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.announce(small);
+    registerBig(node("n1"), 10);
+    cluster.runFor(SETTLED);
+    cluster.streamBytesMax = THREE;
+    long before = node("n1").streamsSent;
+
+    cluster.runFor(Duration.ofMinutes(2));
+    assertThat(node("n1").streamsSent - before).isBetween(2L, 4L);
+  }
+
+  @Test
   void an_oversized_log_is_not_requested_at_each_change_of_its_owner() {
     cluster.startMany(1);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));

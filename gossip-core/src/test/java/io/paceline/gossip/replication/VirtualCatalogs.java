@@ -172,7 +172,9 @@ final class VirtualCatalogs {
       from.streamsSent++;
       from.bytesSent += body.size();
       trace(from, to, body);
-      deliver(from, to, body, 2_000 + random.nextInt(2_000), null);
+      if (body.size() <= streamBytesMax) {
+        deliver(from, to, body, 2_000 + random.nextInt(2_000), null);
+      }
     }
 
     private void trace(Node from, PeerAddress to, Bytes body) {
@@ -210,6 +212,9 @@ final class VirtualCatalogs {
 
   /** Streams get lost, and every node knows it. */
   boolean tcpBlocked;
+
+  /** A larger message is dropped, as by a receiver with a small heap. */
+  int streamBytesMax = Integer.MAX_VALUE;
 
   private final VirtualTime time = new VirtualTime(1_000, this::nextDeadline, this::runDeadlines);
   private final Map<PeerAddress, Node> byAddress = new LinkedHashMap<>();
