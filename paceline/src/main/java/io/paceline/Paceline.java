@@ -16,7 +16,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.Interrupts;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.concurrent.Unloading;
-import io.paceline.consul.agent.AgentConnection;
+import io.paceline.consul.agent.RemoteAgents;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -103,7 +103,7 @@ public final class Paceline implements AutoCloseable {
   private final Optional<GossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
-  private final Optional<AgentConnection> agents;
+  private final Optional<RemoteAgents> agents;
   private final CatalogFront catalog;
   private final OpenRegistrations registrations;
   private final Optional<DnsServer> dns;
@@ -182,14 +182,14 @@ public final class Paceline implements AutoCloseable {
     String address = settings.address().orElseThrow();
     NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
     Consumer<ServiceInstance> validator =
-        settings.agents().isPresent() ? AgentConnection::requireValid : RegistrySync::requireValid;
+        settings.agents().isPresent() ? RemoteAgents::requireValid : RegistrySync::requireValid;
     return parts.add(new LocalServices(self, this::catalog, validator));
   }
 
   /** A process that reaches its agent over loopback has the address of the agent's node. */
-  private AgentConnection connect(ConsulConfig config) {
+  private RemoteAgents connect(ConsulConfig config) {
     boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
-    return parts.add(new AgentConnection(config, cluster, isLoopback ? "" : address()));
+    return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
   }
 
   private CatalogFront shownCatalog() {
@@ -235,7 +235,7 @@ public final class Paceline implements AutoCloseable {
         MdnsBridge.deregisterImports(registry()); // those of an earlier run
       }
       consul.ifPresent(ConsulIntegration::register);
-      agents.ifPresent(AgentConnection::register);
+      agents.ifPresent(RemoteAgents::register);
       node.ifPresent(GossipNode::startGossip);
     } catch (RuntimeException e) {
       abort();

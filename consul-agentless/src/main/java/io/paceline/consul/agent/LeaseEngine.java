@@ -97,7 +97,7 @@ final class LeaseEngine {
         .map(
             outcome ->
                 leases.values().stream().anyMatch(lease -> lease.refused)
-                    ? outcome.and(AgentConnection.NOT_ACKNOWLEDGED)
+                    ? outcome.and(RemoteAgents.NOT_ACKNOWLEDGED)
                     : outcome);
   }
 

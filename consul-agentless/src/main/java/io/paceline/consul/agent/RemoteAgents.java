@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Connects a process that is not a member to Paceline's agents. Their catalog is read by the engine
  * that reads Consul's, and a {@link LeaseEngine} registers the local services. Thread-safe.
  */
-public final class AgentConnection implements AutoCloseable {
+public final class RemoteAgents implements AutoCloseable {
   static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
 
   private static final ConsulCatalogConfig READS = ConsulCatalogConfig.builder().build();
@@ -48,7 +48,7 @@ public final class AgentConnection implements AutoCloseable {
    * @param local the services of this process
    * @param address of the instances that have none; empty for that of the agent's node
    */
-  public AgentConnection(ConsulConfig config, Cluster local, String address) {
+  public RemoteAgents(ConsulConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
     this.sharedThreads = SharedThreads.lease();
     this.catalog = CatalogFront.open(new ConsulSource(agents, READS));
