@@ -294,9 +294,11 @@ public final class Agent implements AutoCloseable {
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
     problems.addAll(certificates.problems());
-    if (paceline.consul().stream()
-        .flatMap(consul -> consul.metrics().stream())
-        .anyMatch(one -> one.name().equals("paceline.consul.registered") && one.value() == 0)) {
+    if (paceline
+        .consul()
+        .flatMap(ConsulIntegration::registration)
+        .filter(registration -> !registration.state().registered())
+        .isPresent()) {
       problems.add("some services of this agent are not registered in Consul; the log says why");
     }
     return problems;
