@@ -135,8 +135,8 @@ public final class ConsulIntegration {
     AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::abort); // only leave() deregisters
     registration = Optional.of(own);
-    parts.add(
-        members.catalog().watchAll(changed -> own.moveTo(address.get()))); // it lists the node
+    // The catalog has the local node, so a change of its address shows there.
+    parts.add(members.catalog().watchAll(changed -> own.moveTo(address.get())));
     nodeWanted
         .thenCompose(wanted -> own.registerNode())
         .thenRun(() -> nodeRegistered.complete(null));

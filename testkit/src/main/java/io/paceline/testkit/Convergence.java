@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Compares what each node sees with the state of the cluster, and words the differences. */
+/** Compares what each node sees with the state of the cluster, and describes the differences. */
 final class Convergence {
   /** The output of checks is left out: it may change with every run. */
   private static final Map<String, Function<ServiceInstance, Object>> FIELDS =

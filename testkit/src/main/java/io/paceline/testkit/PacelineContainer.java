@@ -37,17 +37,17 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
   }
 
   /**
-   * Joins other agents in the container's network. The agent is not ready before one has answered,
-   * so start those first.
+   * Joins other agents in the container's network. The agent is not ready until one of them has
+   * responded, so start those first.
    *
-   * @param seeds their network aliases, or anything else that {@code --join} takes
+   * @param seeds their network aliases, or anything else that {@code --join} accepts
    */
   public PacelineContainer withSeeds(String... seeds) {
     return withEnv("PACELINE_JOIN", String.join(",", seeds));
   }
 
   /**
-   * Where the test reaches Consul's HTTP API: {@code http://HOST:PORT}.
+   * Returns where the test reaches Consul's HTTP API: {@code http://HOST:PORT}.
    *
    * @throws IllegalStateException if the container is not started
    */
@@ -56,8 +56,8 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
   }
 
   /**
-   * Where the test reaches DNS <b>over TCP</b>; Testcontainers maps no UDP port. Containers in the
-   * same network use port 8600 with both protocols.
+   * Returns where the test reaches DNS <b>over TCP</b>; Testcontainers maps no UDP port. Containers
+   * in the same network use port 8600 with both protocols.
    *
    * @throws IllegalStateException if the container is not started
    */

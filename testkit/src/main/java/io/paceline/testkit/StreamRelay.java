@@ -21,7 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
  * Thread-safe.
  */
 final class StreamRelay implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
   private static final int BUFFER_BYTES = 8_192;
 
   /** Blocks while the two nodes are partitioned. */
@@ -54,11 +54,11 @@ final class StreamRelay implements AutoCloseable {
   private void accept() {
     try {
       while (true) {
-        Socket opener = server.accept();
+        Socket client = server.accept();
         try {
-          executor.execute(() -> relay(opener));
+          executor.execute(() -> relay(client));
         } catch (RejectedExecutionException closed) {
-          opener.close();
+          client.close();
         }
       }
     } catch (IOException closed) {
@@ -66,21 +66,24 @@ final class StreamRelay implements AutoCloseable {
     }
   }
 
-  /** The opener sees a refused connection as a closed one. Gossip treats both alike. */
-  private void relay(Socket opener) {
+  /**
+   * Relays one connection. The client sees a refused connection as a closed one, but gossip treats
+   * both alike.
+   */
+  private void relay(Socket client) {
     Socket target = new Socket();
-    Set<Socket> both = Set.of(opener, target);
+    Set<Socket> both = Set.of(client, target);
     sockets.addAll(both); // if close() has missed them, the executor rejects the task below
-    try (opener;
+    try (client;
         target) {
       gate.awaitOpen();
-      opener.setTcpNoDelay(true);
+      client.setTcpNoDelay(true);
       target.setTcpNoDelay(true);
       target.connect(peer.toSocketAddress());
-      executor.execute(() -> forward(target, opener));
-      forward(opener, target);
+      executor.execute(() -> forward(target, client));
+      forward(client, target);
     } catch (IOException | InterruptedException | RejectedExecutionException ended) {
-      // The peer has stopped, or the relay has.
+      // The peer or the relay has stopped.
     } finally {
       sockets.removeAll(both);
     }
@@ -97,7 +100,7 @@ final class StreamRelay implements AutoCloseable {
         to.getOutputStream().write(buffer, 0, Math.max(0, count));
       } while (count >= 0);
     } catch (IOException | InterruptedException ended) {
-      // The receiver has closed the connection, or the relay has.
+      // The receiver or the relay has closed the connection.
     }
   }
 
@@ -115,14 +118,14 @@ final class StreamRelay implements AutoCloseable {
     executor.shutdownNow();
     closeQuietly(server);
     sockets.forEach(StreamRelay::closeQuietly);
-    threads.join(PATIENCE);
+    threads.join(SHUTDOWN_TIMEOUT);
   }
 
   private static void closeQuietly(Closeable socket) {
     try {
       socket.close();
     } catch (IOException e) {
-      // The descriptor is released all the same.
+      // The descriptor is released anyway.
     }
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 
 /** The HTTP server of a stub service. Thread-safe. */
 final class StubServer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final HttpHandler handler;
   private final HttpServer server;
@@ -40,7 +40,7 @@ final class StubServer implements AutoCloseable {
     server.start();
   }
 
-  /** A handler that answers with status 200 and this text. */
+  /** Returns a handler that responds with status 200 and the given text. */
   static HttpHandler answering(String text) {
     byte[] body = text.getBytes(UTF_8);
     return exchange -> {
@@ -81,7 +81,7 @@ final class StubServer implements AutoCloseable {
     if (!executor.isShutdown()) {
       server.stop(0);
       executor.shutdownNow();
-      threads.join(PATIENCE);
+      threads.join(SHUTDOWN_TIMEOUT);
     }
   }
 }

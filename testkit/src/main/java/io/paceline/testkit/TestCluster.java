@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>With JUnit, {@link TestClusterExtension} creates and closes it. Starting a node waits until
- * the cluster has converged. A fault does not wait, so that a test can call in the time before the
- * fault is detected.
+ * the cluster has converged. A fault does not wait, so that a test can make calls before the fault
+ * is detected.
  *
- * <p>The cluster and its {@link TestNode}s are for one thread at a time. Their {@link Paceline}s
- * are thread-safe, and tests with different clusters may run in parallel.
+ * <p>The cluster and its {@link TestNode}s must be used by one thread at a time. Their {@link
+ * Paceline}s are thread-safe, and tests with different clusters may run in parallel.
  */
 public final class TestCluster implements AutoCloseable {
   private static final String LABEL_PREFIX = "test-";
   private static final String LOOPBACK = "127.0.0.1";
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 5;
 
   /** A node on a busy host has 800 ms to refute a suspicion. */
@@ -75,9 +75,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Configures a node that a framework starts, for {@link #around}. It becomes a cluster of one on
-   * a free loopback port, with fast timers and a random label. Call it last: it replaces the
-   * builder's seeds, keys, bind address, label and timers. Thread-safe.
+   * Configures a node that a framework starts, for {@link #around}. The node becomes a one-member
+   * cluster on a free loopback port, with fast timers and a random label. Call this method last,
+   * because it replaces the builder's seeds, keys, bind address, label and timers. Thread-safe.
    */
   public static void isolate(Paceline.Builder builder) {
     String label = newLabel();
@@ -85,8 +85,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Creates a cluster whose first node is one that runs already. The node outlives the cluster, and
-   * may be in one cluster after the other. This serves frameworks that keep an application running
+   * Creates a cluster whose first node is already running. The node outlives the cluster, and may
+   * join another cluster afterwards. This serves frameworks that keep an application running
    * between tests. Thread-safe.
    *
    * @throws IllegalArgumentException if its builder was not passed to {@link #isolate}, if it is
@@ -129,11 +129,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a node, and blocks as {@link #awaitConverged()} does. During a partition, it is on the
-   * side of the nodes that were not named. The name of a stopped node may be used again, which is a
-   * restart at another port.
+   * Starts a node, and blocks as {@link #awaitConverged()} does. During a partition, the new node
+   * is on the side of the nodes that were not passed to {@link #partition}. The name of a stopped
+   * node may be used again, which is a restart at another port.
    *
-   * @param settings adds to the cluster's settings, for instance {@code builder -> builder.dns(0)}.
+   * @param settings adds to the cluster's settings, for example {@code builder -> builder.dns(0)}.
    *     It runs on the calling thread
    * @throws IllegalArgumentException if a running node has the name, or a setting is invalid
    * @throws IllegalStateException if the cluster is closed
@@ -235,7 +235,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * The node that was passed to {@link #around}, such as that of a Spring application.
+   * Returns the node that was passed to {@link #around}, such as that of a Spring application.
    *
    * @throws IllegalStateException if the cluster was created otherwise
    */
@@ -249,9 +249,10 @@ public final class TestCluster implements AutoCloseable {
   // ---- faults ----
 
   /**
-   * Cuts the gossip between these nodes and all others, in both directions; they still reach each
-   * other. Datagrams are lost, and connections hang without being closed, so a crash on the other
-   * side is not noticed sooner. Each call makes another side. It does not block.
+   * Cuts the gossip between the given nodes and all others, in both directions. The given nodes
+   * still reach each other. Datagrams are lost, and connections hang without being closed, so a
+   * crash on the other side is not noticed sooner. Each call creates another side of the partition.
+   * This method does not block.
    *
    * <p><b>Stub services keep answering</b>, because a call comes from the test and not from a node.
    * Health checks, DNS and links to other datacenters are not cut either. Use {@link
@@ -283,11 +284,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Like {@link #awaitConverged(Duration)}, for at most 30 seconds. */
   public void awaitConverged() {
-    awaitConverged(PATIENCE);
+    awaitConverged(CONVERGENCE_TIMEOUT);
   }
 
   /**
-   * Blocks until every node that runs and is not paused sees the cluster as it is:
+   * Blocks until every running node that is not paused sees the cluster as it is:
    *
    * <ul>
    *   <li>The nodes that it can reach are alive and not suspect. Its catalog has their instances,
@@ -298,8 +299,8 @@ public final class TestCluster implements AutoCloseable {
    * <p>Lookups and choosers show that state afterwards; listeners may get it a little later. A node
    * that has lost most of its peers keeps their instances as stale, as it does in production.
    *
-   * @throws AssertionError if the time passes or the thread is interrupted first. The message has a
-   *     line for each difference
+   * @throws AssertionError if the timeout expires or the thread is interrupted first. The message
+   *     has a line for each difference
    * @throws IllegalStateException if the cluster is closed
    */
   public void awaitConverged(Duration timeout) {
@@ -362,10 +363,10 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void forgetPeers(TestNode survivor) {
-    await(PATIENCE, () -> Convergence.differences(nodes, network));
+    await(CONVERGENCE_TIMEOUT, () -> Convergence.differences(nodes, network));
     peers(survivor).forEach(peer -> survivor.paceline().node().forceLeave(peer, true).join());
     await(
-        PATIENCE,
+        CONVERGENCE_TIMEOUT,
         () -> peers(survivor).stream().map(peer -> survivor + " still lists " + peer).toList());
   }
 

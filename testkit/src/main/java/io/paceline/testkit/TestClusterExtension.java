@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public class TestClusterExtension implements ParameterResolver, AfterEachCallback {
   private static final Namespace NAMESPACE = Namespace.create(TestClusterExtension.class);
 
-  /** Called by JUnit. */
+  /** Creates the extension. JUnit calls this constructor. */
   public TestClusterExtension() {}
 
   /**

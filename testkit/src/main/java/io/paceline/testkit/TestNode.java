@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a {@link TestCluster}, with its stub service if it has one. The faults treat both as
- * one process. They do not affect servers that the test has started itself. For one thread at a
- * time, like the cluster.
+ * one process. They do not affect servers that the test has started itself. Like the cluster, a
+ * node must be used by one thread at a time.
  */
 public final class TestNode {
   private final Paceline paceline;
@@ -20,7 +20,10 @@ public final class TestNode {
   private final PeerAddress address;
   private final @Nullable StubServer stub;
 
-  /** While paused: ends the pause, with true if the node runs on and false if it crashes. */
+  /**
+   * The end of the current pause, or null. It completes with true if the node resumes, and with
+   * false if it crashes.
+   */
   private @Nullable CompletableFuture<Boolean> pause;
 
   TestNode(Paceline paceline, @Nullable StubServer stub, TestNetwork network) {
@@ -35,23 +38,23 @@ public final class TestNode {
     return ((GossipSource) CatalogFront.of(paceline.node().catalog()).source()).driver();
   }
 
-  /** The member's name. */
+  /** Returns the member's name. */
   public String name() {
     return paceline.name();
   }
 
-  /** The node itself, to register and look up services. The cluster closes it. */
+  /** Returns the node itself, for registering and looking up services. The cluster closes it. */
   public Paceline paceline() {
     return paceline;
   }
 
-  /** Whether it has neither crashed nor left. A paused node is running. */
+  /** Returns whether the node has neither crashed nor left. A paused node counts as running. */
   public boolean isRunning() {
     return !driver.isClosed() && paceline.node().localMember().status() == MemberStatus.ALIVE;
   }
 
   /**
-   * Stops the node as {@code kill -9} would, also if it is paused. The connections of gossip and of
+   * Stops the node as {@code kill -9} would, even if it is paused. The connections of gossip and of
    * the stub are closed, requests in progress get no response, and new connections are refused. It
    * blocks until the ports are free, but not until peers have noticed. Idempotent.
    */
@@ -116,7 +119,10 @@ public final class TestNode {
     CompletableFuture.allOf(engineStopped, streamsStopped).join();
   }
 
-  /** Ends a pause, if there is one. The stub answers the requests that wait. It does not block. */
+  /**
+   * Ends a pause, if there is one. The stub then responds to the waiting requests. This method does
+   * not block.
+   */
   public void resume() {
     endPause(true);
   }
@@ -142,7 +148,7 @@ public final class TestNode {
     return address;
   }
 
-  /** The member's name. */
+  /** Returns the member's name. */
   @Override
   public String toString() {
     return name();

@@ -186,8 +186,8 @@ final class Draft implements RegistryDraft {
         Instant.ofEpochMilli(epochMillis.getAsLong())
             .plus(Arguments.notNegative("drain time", time));
     LocalService old = require(id);
-    if (old.restarting()
-        || old.instance().drainingUntil().isEmpty()) { // a different drain must not be shortened
+    // A different drain must not be shortened.
+    if (old.restarting() || old.instance().drainingUntil().isEmpty()) {
       update(id, instance -> instance.toBuilder().drainingUntil(until).build());
       put(require(id).withRestarting(true));
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   private final OwnedThreads threads;
   private final LoggingScheduler timer;
@@ -81,6 +81,6 @@ final class ThreadedTimer implements CheckTimer {
   public void close() {
     timer.shutdownNow();
     workers.shutdownNow();
-    threads.join(PATIENCE);
+    threads.join(SHUTDOWN_TIMEOUT);
   }
 }

@@ -130,8 +130,8 @@ final class Dialer {
             ready.completeExceptionally(connecting.cause());
           }
         };
-    if (connecting
-        .isDone()) { // if no socket was created, Netty would call a listener on another thread
+    // If no socket was created, Netty would call a listener on another thread.
+    if (connecting.isDone()) {
       onAttempt.run();
     } else {
       connecting.addListener(done -> onAttempt.run());

@@ -152,8 +152,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-    Throwable inner =
-        thrown instanceof DecoderException ? thrown.getCause() : null; // TLS wraps its errors
+    // TLS wraps its errors.
+    Throwable inner = thrown instanceof DecoderException ? thrown.getCause() : null;
     if (exchange != null) {
       exchange.failUnreachable(inner == null ? thrown : inner);
     }

@@ -23,8 +23,8 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     if (shared.contains(service)) {
       return Owner.BOTH;
     }
-    boolean complete =
-        names.isComplete(); // read first, because the list may arrive between the two reads
+    // Read first, because the list may arrive between the two reads.
+    boolean complete = names.isComplete();
     if (!showsGossip || names.contains(service)) {
       return Owner.CONSUL;
     }

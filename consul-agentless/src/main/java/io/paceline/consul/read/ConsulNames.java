@@ -24,8 +24,10 @@ public final class ConsulNames {
 
   // In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = ConcurrentHashMap.newKeySet();
-  private final Set<String> present =
-      new HashSet<>(); // the last complete list, plus later additions
+
+  /** The last complete list, plus later additions. */
+  private final Set<String> present = new HashSet<>();
+
   private volatile boolean complete;
 
   private Set<String> stored;

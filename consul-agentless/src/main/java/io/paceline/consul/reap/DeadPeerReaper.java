@@ -139,8 +139,10 @@ public final class DeadPeerReaper implements AutoCloseable {
   private Pending<Done> step = Pending.done();
   private long steppedAt;
   private long sweptAt;
-  private long sweepWithin =
-      Long.MAX_VALUE; // the longest time from sweptAt to the next sweep, whatever the rank
+
+  /** The longest time from sweptAt to the next sweep, whatever the rank. */
+  private long sweepWithin = Long.MAX_VALUE;
+
   private long pausedUntil; // set after an ACL denial, which the next orphan would probably get too
   private boolean denialLogged;
   private boolean closed;

@@ -33,9 +33,8 @@ public record NodeEntries(
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();
     Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
     uses.put(livenessId, 1);
-    uses.put(
-        NodeIdentity.SERF_HEALTH,
-        1); // the servers remove a node that has this check but is not in their pool
+    // The servers remove a node that has this check but is not in their pool.
+    uses.put(NodeIdentity.SERF_HEALTH, 1);
     Set<String> reserved = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     reserved.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {

@@ -464,8 +464,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
-              if (node.isPassingWithoutSession(
-                  found)) { // readers would trust a check of type "session"
+              // Readers would trust a check of type "session".
+              if (node.isPassingWithoutSession(found)) {
                 servers.dropField("SessionName");
               }
               return !node.isLivenessLost(found);

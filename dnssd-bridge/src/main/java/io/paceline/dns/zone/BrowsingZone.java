@@ -183,9 +183,8 @@ final class BrowsingZone implements Zone {
     Name domain = type.in(lookup.origin());
     ServiceView view = lookup.service(type.service());
     List<ServiceEntry> all = view.entries();
-    List<String> names =
-        InstanceName.of(
-            all); // derived from all instances, because a name must not depend on health
+    // Derived from all instances, because a name must not depend on health.
+    List<String> names = InstanceName.of(all);
     long ttl = ttls.service(type.service()).toSeconds();
     Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {

@@ -134,7 +134,7 @@ public final class CatalogFreshness {
       return Problem.ISOLATED;
     }
     if (search.isSearching()) {
-      return search.isPromising() ? Problem.JOINING : Problem.NOT_JOINED;
+      return search.isInFirstAttempts() ? Problem.JOINING : Problem.NOT_JOINED;
     }
     if (!catalog.isCatchingUp()) {
       return null;

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * <p>The search ends at once when a seed leads to a peer, or half of the former peers are back.
  * Having just any peer is not enough: that peer may have joined through this node, and be just as
- * cut off. So in any other case the node waits for {@link #PATIENCE}, during which members that
+ * cut off. So in any other case the node waits for {@link #TIMEOUT}, during which members that
  * start together find each other. While a node is alone although its seeds name other hosts, that
  * time runs only if it has evidence that its cluster has no other member. Silence is not evidence,
  * because a network partition looks the same. An operator ends that wait with {@link
@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 final class ClusterSearch {
   /** The search timeout. It covers four attempts by a peer that has this node as its seed. */
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration LONG = Duration.ofSeconds(2);
 
@@ -50,7 +50,7 @@ final class ClusterSearch {
   }
 
   /** Returns whether the first attempts are about to begin, or still under way. */
-  boolean isPromising() {
+  boolean isInFirstAttempts() {
     return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying();
   }
 
@@ -78,14 +78,14 @@ final class ClusterSearch {
       return;
     }
     boolean awaitsSeed = needsSeed && (verifying || !seeds.listOnlyLocal());
-    if (awaitsSeed && peersUp == 0 && !isRightlyAlone()) {
+    if (awaitsSeed && peersUp == 0 && !isOnlyMember()) {
       sinceNanos = nowNanos;
     }
     boolean found =
         peersUp > 0
             && (seeds.leadToPeer(nowNanos) || (peersExpected > 0 && 2L * peersUp >= peersExpected));
     boolean awaitsMore = awaitsSeed || !previous.peers().isEmpty() || seeds.isTrying();
-    searching = (!found || verifying) && awaitsMore && nowNanos - sinceNanos < PATIENCE.toNanos();
+    searching = (!found || verifying) && awaitsMore && nowNanos - sinceNanos < TIMEOUT.toNanos();
   }
 
   /**
@@ -93,7 +93,7 @@ final class ClusterSearch {
    * its cluster can check the former members' addresses. Any other node can rely on members dialing
    * it, but only if it is a seed itself.
    */
-  private boolean isRightlyAlone() {
+  private boolean isOnlyMember() {
     if (!seeds.hasSeeds() || seeds.isAnyRejecting()) {
       return false;
     }

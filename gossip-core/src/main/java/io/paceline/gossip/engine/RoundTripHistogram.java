@@ -10,8 +10,9 @@ import java.util.List;
 final class RoundTripHistogram {
   private static final List<Long> BOUNDS = EngineMetrics.RoundTrips.BOUNDS_NANOS;
 
-  private final long[] cells =
-      new long[BOUNDS.size() + 1]; // the last bucket is for times beyond every bound
+  /** The last bucket is for times beyond every bound. */
+  private final long[] cells = new long[BOUNDS.size() + 1];
+
   private long sumNanos;
 
   void record(long nanos) {

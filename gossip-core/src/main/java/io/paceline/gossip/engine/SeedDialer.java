@@ -54,7 +54,7 @@ final class SeedDialer {
   private static final Duration REVISIT_WITH_PEERS = Duration.ofMinutes(10);
 
   /** The minimum time between two dials, so that an address that two seeds list is dialed once. */
-  private static final Duration LEAST_PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE_MIN = Duration.ofMillis(100);
 
   /** How long resolvers may still serve the address of a process that is gone. */
   private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
@@ -85,7 +85,7 @@ final class SeedDialer {
     final PeerAddress address;
 
     /** Dials in progress, including push/pulls. */
-    int underWay;
+    int inProgress;
 
     int joining;
 
@@ -159,7 +159,7 @@ final class SeedDialer {
 
   /** Forgets addresses that no seed has any more. */
   void retain(Predicate<PeerAddress> listed) {
-    targets.values().removeIf(t -> t.underWay == 0 && !listed.test(t.address));
+    targets.values().removeIf(t -> t.inProgress == 0 && !listed.test(t.address));
   }
 
   /**
@@ -173,12 +173,12 @@ final class SeedDialer {
   void dial(
       long nowNanos, PeerAddress address, boolean isIpAddress, boolean urgent, boolean first) {
     Target target = targets.computeIfAbsent(address, Target::new);
-    if (target.underWay >= (first ? 1 : DIALS_AT_ONCE_MAX)
+    if (target.inProgress >= (first ? 1 : DIALS_AT_ONCE_MAX)
         || (target.dialed && nowNanos - target.dialedNanos < pauseNanos(target, urgent))) {
       return;
     }
-    target.awaited |= target.underWay == 0;
-    target.underWay++;
+    target.awaited |= target.inProgress == 0;
+    target.inProgress++;
     target.dialed = true;
     target.dialedNanos = nowNanos;
     FormerMember former = serf.formerMemberAt(address);
@@ -194,7 +194,7 @@ final class SeedDialer {
       return (urgent ? REVISIT : REVISIT_WITH_PEERS).toNanos();
     }
     int doublings = Math.min(PAUSE_DOUBLINGS_MAX, Math.max(0, target.failures - 1));
-    return urgent ? LEAST_PAUSE.toNanos() : PAUSE.toNanos() << doublings;
+    return urgent ? PAUSE_MIN.toNanos() : PAUSE.toNanos() << doublings;
   }
 
   private void join(long nowNanos, Target target) {
@@ -223,7 +223,7 @@ final class SeedDialer {
               }
             });
     if (!pinged) { // another ping of that name is under way: the next dial will tell
-      target.underWay--;
+      target.inProgress--;
     }
   }
 
@@ -299,7 +299,7 @@ final class SeedDialer {
 
   private void finish(Target target, Finding finding, String error) {
     target.finding = finding;
-    target.underWay--;
+    target.inProgress--;
     target.awaited = false;
     target.failures = error.isEmpty() ? 0 : target.failures + 1;
     tried.accept(target.address, error);

@@ -40,7 +40,7 @@ public final class Cidr {
   }
 
   /**
-   * A block.
+   * Creates a block.
    *
    * @throws IllegalArgumentException if the prefix is out of range, or the address has bits set
    *     after it
@@ -49,12 +49,12 @@ public final class Cidr {
     return new Cidr(network, prefix);
   }
 
-  /** The first address of the block. */
+  /** Returns the first address of the block. */
   public InetAddress network() {
     return network;
   }
 
-  /** How many leading bits all its addresses share. */
+  /** Returns how many leading bits all its addresses share. */
   public int prefix() {
     return prefix;
   }

@@ -10,7 +10,7 @@ public final class DataDirectoryException extends IOException {
 
   private final boolean inUse;
 
-  /** An exception with this message; see {@link #isInUse} for the flag. */
+  /** Creates an exception with the given message; see {@link #isInUse} for the flag. */
   public DataDirectoryException(String message, boolean inUse) {
     super(message);
     this.inUse = inUse;

@@ -82,7 +82,10 @@ public final class LocalAddress {
     return first(template, (own.isEmpty() ? resolved : own).stream());
   }
 
-  /** As {@link #find}, but absent if the host has no such address at the moment. */
+  /**
+   * Resolves a template like {@link #find}, but returns empty if the host currently has no such
+   * address.
+   */
   public static Optional<InetAddress> findPresent(String template) throws IOException {
     try {
       return Optional.of(find(template));
@@ -152,7 +155,7 @@ public final class LocalAddress {
     }
   }
 
-  /** All addresses of all interfaces that are up, in the order of the interfaces. */
+  /** Returns all addresses of all interfaces that are up, in the order of the interfaces. */
   public static List<InetAddress> all() throws SocketException {
     return NetworkInterface.networkInterfaces()
         .sorted(Comparator.comparingInt(NetworkInterface::getIndex))

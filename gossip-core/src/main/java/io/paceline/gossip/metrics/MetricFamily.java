@@ -44,14 +44,16 @@ public record MetricFamily(
     return new MetricFamily(name, Kind.BUCKET, description, Map.of("le", List.of()));
   }
 
-  /** This family with one more tag, which has one of these values, or any if none is given. */
+  /**
+   * Returns this family with one more tag, which has one of these values, or any if none is given.
+   */
   public MetricFamily tag(String tag, String... values) {
     Map<String, List<String>> more = new LinkedHashMap<>(tags);
     more.put(tag, List.of(values));
     return new MetricFamily(name, kind, description, more);
   }
 
-  /** This family with one more tag, whose values are the {@link #word}s of an enum. */
+  /** Returns this family with one more tag, whose values are the {@link #word}s of an enum. */
   public MetricFamily tag(String tag, Enum<?>[] values) {
     return tag(tag, Arrays.stream(values).map(MetricFamily::word).toArray(String[]::new));
   }
@@ -82,7 +84,7 @@ public record MetricFamily(
     return Metric.of(name, description, tagged, kind, value);
   }
 
-  /** The sum of all observations of a {@link #histogram}. */
+  /** Returns the sum of all observations of a {@link #histogram}. */
   public Metric sum(long nanos) {
     return Metric.of(name, description, Map.of(), Kind.SUM_NANOS, nanos);
   }

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * listens at the new one, too. Addresses that were configured stay as they are.
  *
  * <p>An address is kept for as long as the host has it. If a wildcard node's address was the one of
- * the default route, the next one has to be so, too: while a network cable is unplugged, the
- * address of a bridge for containers may be the only one left, and no peer would reach it.
+ * the default route, the next one must be on the default route too. While a network cable is
+ * unplugged, the address of a bridge for containers may be the only one left, and no peer would
+ * reach it.
  */
 public final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
@@ -48,6 +49,8 @@ public final class AddressMonitor implements AutoCloseable {
   private boolean warned;
 
   /**
+   * Creates a monitor.
+   *
    * @param advertise the configured address to advertise
    * @param network the interface or CIDR block to follow
    * @param allowed the addresses that the allow-list accepts

@@ -50,6 +50,8 @@ final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
   /**
+   * Chooses the address.
+   *
    * @param bound the bound address; its port replaces a configured port 0
    * @param allowed the addresses that the allow-list accepts
    * @throws IOException if an address must be detected and this host has no usable one
@@ -116,7 +118,7 @@ final class AdvertisedAddress {
     return PRIVATE.stream().anyMatch(block -> block.contains(address));
   }
 
-  /** The source addresses of the default routes. */
+  /** Returns the source addresses of the default routes. */
   private static List<InetAddress> defaultRoute() {
     List<InetAddress> from = new ArrayList<>();
     for (String farAway : FAR_AWAY) {

@@ -28,16 +28,14 @@ final class EstimatedRoundTrips {
 
   private volatile @Nullable Coordinates last;
 
-  /**
-   * @param source reads all known coordinates, by node name
-   */
+  /** Creates the estimator. {@code source} reads all known coordinates, by node name. */
   EstimatedRoundTrips(
       Supplier<CompletableFuture<Map<String, Coordinate>>> source, LongSupplier nanoTime) {
     this.source = source;
     this.nanoTime = nanoTime;
   }
 
-  /** The estimates from the given member to other nodes. */
+  /** Returns the estimates from the given member to other nodes. */
   RoundTrips from(String member) {
     refresh(); // the caller will need the coordinates soon
     return node -> seconds(member, node);
@@ -59,12 +57,16 @@ final class EstimatedRoundTrips {
     Coordinates known = last;
     boolean fresh = known != null && nanoTime.getAsLong() - known.readNanos < FRESH_NANOS;
     if (!fresh && reading.compareAndSet(false, true)) {
-      Futures.attempt(source).whenComplete(this::onAnswer);
+      Futures.attempt(source).whenComplete(this::onCoordinates);
     }
   }
 
-  /** The read fails on a closed node; the last coordinates then stay in use. */
-  private void onAnswer(@Nullable Map<String, Coordinate> byNode, @Nullable Throwable failure) {
+  /**
+   * Stores the coordinates. The read fails on a closed node, and the last coordinates then stay in
+   * use.
+   */
+  private void onCoordinates(
+      @Nullable Map<String, Coordinate> byNode, @Nullable Throwable failure) {
     Coordinates known = last;
     Map<String, Coordinate> kept = known == null ? Map.of() : known.byNode;
     last = new Coordinates(byNode == null ? kept : byNode, nanoTime.getAsLong());

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without keys, gossip is
  *     unencrypted and any host that reaches the port can join
- * @param encryption how far the keys are used
+ * @param encryption how strictly gossip is encrypted
  * @param allowUnencrypted allows gossip on non-loopback addresses without keys, or while encryption
  *     is not required
  */

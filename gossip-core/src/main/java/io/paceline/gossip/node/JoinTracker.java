@@ -34,7 +34,10 @@ public final class JoinTracker {
       }
     }
 
-    /** Off the engine's thread, since code may be chained to the result. */
+    /**
+     * Completes the join on another thread than the engine's, because code may be chained to the
+     * result.
+     */
     void finish() {
       if (reached > 0 || lastError.isEmpty()) {
         SharedThreads.complete(result, reached);

@@ -35,7 +35,7 @@ public final class NodeCatalog implements AutoCloseable {
   private final EstimatedRoundTrips roundTrips;
 
   /**
-   * @param checkTargets which addresses health checks may connect to
+   * Creates the catalog. {@code checkTargets} decides which addresses health checks may connect to.
    */
   public NodeCatalog(
       String nodeName,
@@ -137,7 +137,7 @@ public final class NodeCatalog implements AutoCloseable {
     }
   }
 
-  /** The registry's threads have ended when it returns. */
+  /** Closes the registry. Its threads have ended when this method returns. */
   @Override
   public void close() {
     registry.close();

@@ -49,7 +49,8 @@ public final class NodeEvents implements EngineOwner {
   private final List<ListenerFeed> feeds = new ArrayList<>();
 
   /**
-   * The user events of listeners that wait for the engine's thread, which reads its socket first.
+   * User events for listeners whose registration is still queued for the engine's thread, which
+   * reads its socket first.
    */
   private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
 
@@ -65,8 +66,8 @@ public final class NodeEvents implements EngineOwner {
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
-   * @param onNameLost gets the address of the process that keeps the node's name, on the engine's
-   *     thread
+   * Creates the dispatcher. {@code onNameLost} runs on the engine's thread, and receives the
+   * address of the process that keeps the node's name.
    */
   public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
     this.store = store;
@@ -173,7 +174,7 @@ public final class NodeEvents implements EngineOwner {
         blocked.transport().label());
   }
 
-  /** Callable from any thread once the driver has started. */
+  /** Returns the latest state. Any thread may call this once the driver has started. */
   public NodeState state() {
     NodeState current = state;
     if (current == null) {
@@ -207,12 +208,15 @@ public final class NodeEvents implements EngineOwner {
     return left;
   }
 
-  /** Unlike {@link #left}, this also ends when the node is closed. False after the timeout. */
+  /**
+   * Waits until the leave has been broadcast or the node is closed. Returns false after the
+   * timeout.
+   */
   public boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
     return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
   }
 
-  /** Adds a listener. Any thread. */
+  /** Adds a listener. Any thread may call this. */
   public Subscription listen(MembershipListener listener, Executor executor, NettyDriver driver) {
     ListenerFeed feed =
         new ListenerFeed(
@@ -243,12 +247,15 @@ public final class NodeEvents implements EngineOwner {
     offerNameLost(feed);
   }
 
-  /** For a listener that was added after the node had lost its name. Any thread. */
+  /** Reports the lost name to a listener that was added afterwards. Any thread may call this. */
   private void offerNameLost(ListenerFeed feed) {
     nameConflictWinner().ifPresent(feed::offerNameLost);
   }
 
-  /** The process that keeps the node's name, once this one has lost it. Any thread. */
+  /**
+   * Returns the process that keeps the node's name, once this one has lost it. Any thread may call
+   * this.
+   */
   public Optional<InetSocketAddress> nameConflictWinner() {
     return Optional.ofNullable(nameConflictWinner);
   }

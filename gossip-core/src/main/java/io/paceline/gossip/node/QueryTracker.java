@@ -68,16 +68,12 @@ final class QueryTracker {
     }
   }
 
-  /**
-   * Any thread.
-   *
-   * @return false if the name is taken
-   */
+  /** Adds a handler, and returns false if the name already has one. Any thread may call this. */
   boolean addHandler(String name, Consumer<ReceivedQuery> handler) {
     return handlers.putIfAbsent(name, handler) == null;
   }
 
-  /** Any thread. */
+  /** Removes a handler. Any thread may call this. */
   void removeHandler(String name, Consumer<ReceivedQuery> handler) {
     handlers.remove(name, handler);
   }

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /** Logs the state of each seed when it changes. Confined to the engine's thread. */
 public final class SeedLog {
   /**
-   * A failure is normal for a while: members start together, and the caches of DNS keep a seed's
-   * former addresses, or its absence, for 30 s in Kubernetes and 10 s more in the JVM.
+   * How long a seed may fail before a warning is logged. A failure is normal for a while: members
+   * start together, and the caches of DNS keep a seed's former addresses, or its absence, for 30 s
+   * in Kubernetes and 10 s more in the JVM.
    */
   private static final Duration WARN_AFTER = Duration.ofSeconds(45);
 
@@ -24,13 +25,13 @@ public final class SeedLog {
   private static final int ERRORS_MAX = 8;
 
   private enum Outcome {
-    /** Not tried yet, or all attempts have failed. */
+    /** The seed has not been tried yet, or all attempts have failed. */
     NONE,
-    /** A peer has one of its addresses. */
+    /** One of the seed's addresses belongs to a peer. */
     REACHED,
-    /** It lists the local address only. */
+    /** The seed lists only the local address. */
     LOCAL,
-    /** It lists members of other clusters only. */
+    /** The seed lists only members of other clusters. */
     FOREIGN
   }
 

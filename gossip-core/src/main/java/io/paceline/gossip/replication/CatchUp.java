@@ -57,7 +57,7 @@ final class CatchUp {
   private @Nullable Long firstResponseNanos;
 
   /** When this node first had all logs of a peer that does not vouch for its catalog. */
-  private @Nullable Long levelSinceNanos;
+  private @Nullable Long caughtUpSinceNanos;
 
   private @Nullable Timer retry;
 
@@ -74,8 +74,8 @@ final class CatchUp {
 
   boolean isWaitingForPeersInDoubt(long nowNanos) {
     return target == null
-        && levelSinceNanos != null
-        && nowNanos - levelSinceNanos >= DOUBT_WAIT_NANOS;
+        && caughtUpSinceNanos != null
+        && nowNanos - caughtUpSinceNanos >= DOUBT_WAIT_NANOS;
   }
 
   /** What this node tells a peer that catches up. */
@@ -130,8 +130,8 @@ final class CatchUp {
       return;
     }
     if (summary.completeness() == Completeness.UNSTATED) {
-      if (!requested && levelSinceNanos == null) {
-        levelSinceNanos = nowNanos;
+      if (!requested && caughtUpSinceNanos == null) {
+        caughtUpSinceNanos = nowNanos;
       }
       return;
     }
@@ -200,7 +200,7 @@ final class CatchUp {
     matched.clear();
     target = null;
     firstResponseNanos = null;
-    levelSinceNanos = null;
+    caughtUpSinceNanos = null;
     cancelRetry();
   }
 }

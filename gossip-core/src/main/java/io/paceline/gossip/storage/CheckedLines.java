@@ -48,7 +48,9 @@ record CheckedLines(List<String> lines, int damaged) {
     return new CheckedLines(lines, damaged);
   }
 
-  /** Empty if the line is too long to be valid, which avoids decoding it. */
+  /**
+   * Decodes a line. Returns an empty string, without decoding, if the line is too long to be valid.
+   */
   private static String line(byte[] content, int from, int length) {
     return length > LINE_BYTES_MAX ? "" : new String(content, from, length, StandardCharsets.UTF_8);
   }

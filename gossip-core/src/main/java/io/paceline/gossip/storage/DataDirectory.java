@@ -160,7 +160,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** The last epoch, 0 if none is known. */
+  /** Returns the last epoch, 0 if none is known. */
   long epoch() throws IOException {
     List<Long> found = readLines(epoch, SMALL_BYTES_MAX, Long::valueOf);
     return found.isEmpty() ? 0 : found.get(found.size() - 1);
@@ -210,7 +210,7 @@ final class DataDirectory implements AutoCloseable {
     datacenters.write(CheckedLines.format(lines));
   }
 
-  /** The Lamport time of the last change of the keys, 0 if none is known. */
+  /** Returns the Lamport time of the last change of the keys, 0 if none is known. */
   long keyTime() throws IOException {
     return readLines(keyTime, SMALL_BYTES_MAX, Long::valueOf).stream().findFirst().orElse(0L);
   }
@@ -243,7 +243,10 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** The group is not tested, because Kubernetes opens all files of a volume to the pod's group. */
+  /**
+   * Rejects a file that other users can access. The group is not tested, because Kubernetes opens
+   * all files of a volume to the pod's group.
+   */
   private void requirePrivate(Path file) throws IOException {
     Set<PosixFilePermission> permissions = permissions(file);
     if (permissions.contains(PosixFilePermission.OTHERS_READ)
@@ -256,7 +259,10 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** The owner of a new file: in a container, the user often has no name to look up. */
+  /**
+   * Finds this process's user as the owner of a new file, because in a container the user often has
+   * no name to look up.
+   */
   private UserPrincipal processUser() throws IOException {
     Path probe = Files.createTempFile(directory, "owner", null);
     try {
@@ -348,7 +354,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * @param file the directory, or the file in it that cannot be used
+   * Returns the error for a directory that cannot be used. {@code file} is the directory itself, or
+   * the file in it that has failed.
    */
   private static DataDirectoryException unusable(Path directory, Path file, IOException cause) {
     DataDirectoryException failure =

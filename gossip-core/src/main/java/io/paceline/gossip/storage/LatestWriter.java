@@ -43,10 +43,8 @@ final class LatestWriter {
       try {
         executor.schedule(this::flush, delayMillis.getAsLong(), TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
-        LOG.debug(
-            "could not schedule a write of {}: the node is closing",
-            what,
-            e); // flush() is called once more on close
+        // flush() is called once more on close.
+        LOG.debug("could not schedule a write of {}: the node is closing", what, e);
       }
     }
   }

@@ -83,7 +83,7 @@ public final class NodeStore implements AutoCloseable {
     return directory == null ? Map.of() : directory.registrations(nodeName);
   }
 
-  /** What the previous run knew of its pool's identity and of linked datacenters. */
+  /** Returns what the previous run knew of its pool's identity and of linked datacenters. */
   public List<String> lastDatacenters() throws IOException {
     return directory == null ? List.of() : directory.datacenters();
   }
@@ -179,7 +179,10 @@ public final class NodeStore implements AutoCloseable {
     touchPeers();
   }
 
-  /** The stored peers stay as they are until then, because the node has not looked for them. */
+  /**
+   * Allows the stored peers to be replaced. Until now they had to stay, because the node had not
+   * looked for them.
+   */
   public void onGossipStarted() {
     gossiping = true;
     touchPeers();

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * have changed since the last start. A stored hash of the configured keys detects such a change.
  * The key file's modification time cannot: a container gets new files at every start.
  *
- * <p>If a damaged file leaves open which keyring is the later one, the node does not start. The
- * other one may hold a key that was removed because it has leaked.
+ * <p>If a damaged file makes it impossible to tell which keyring is the later one, the node does
+ * not start. The earlier one may hold a key that was removed because it has leaked.
  */
 public final class StoredKeys implements KeyManager {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
@@ -155,8 +155,8 @@ public final class StoredKeys implements KeyManager {
   }
 
   /**
-   * Stores a change, then makes it. A node that confirmed a key without storing it would be locked
-   * out by its next restart; the error stops the rotation while the old key still works.
+   * Stores a change before applying it. A node that confirmed a key without storing it would be
+   * locked out by its next restart; the error stops the rotation while the old key still works.
    */
   private void change(Consumer<Keyring> change) {
     Keyring next = Keyring.of(ring.keys());

@@ -114,10 +114,10 @@ final class LocalMember {
    * @param by the member that made the claim; empty if unknown
    * @param what a description of the claim
    */
-  void refute(long nowNanos, long accusedIncarnation, String by, String what) {
-    if (raiseIncarnationAbove(accusedIncarnation)) {
+  void refute(long nowNanos, long claimedIncarnation, String by, String what) {
+    if (raiseIncarnationAbove(claimedIncarnation)) {
       SwimMember local = member();
-      note(nowNanos, SuspicionEvent.Kind.SUSPECTED, accusedIncarnation, by, what);
+      note(nowNanos, SuspicionEvent.Kind.SUSPECTED, claimedIncarnation, by, what);
       note(nowNanos, SuspicionEvent.Kind.REFUTED, local.incarnation(), local.name(), "");
       core.health.apply(1);
       core.counters.increment(SwimCounter.REFUTATIONS);

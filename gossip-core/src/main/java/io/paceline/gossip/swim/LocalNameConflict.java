@@ -41,7 +41,7 @@ final class LocalNameConflict {
   static final int MEMBERS_ASKED_MAX = 5;
 
   /** Members that have not responded within this time count as knowing no address. */
-  private static final long ANSWERS_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long VOTE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** The pause between two rounds, so that a non-member cannot make this node open many streams. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -137,8 +137,8 @@ final class LocalNameConflict {
   private void askMembers(long nowNanos, Alive claim, Ack ack) {
     PeerAddress other = claim.address();
     core.counters.increment(SwimCounter.CONFLICTS);
-    Round asked = new Round(claim, isFirst(nowNanos, other, ack.uptimeMillis()));
-    round = asked;
+    Round vote = new Round(claim, isFirst(nowNanos, other, ack.uptimeMillis()));
+    round = vote;
     List<SwimMember> members =
         core.table.random(
             MEMBERS_ASKED_MAX,
@@ -146,13 +146,13 @@ final class LocalNameConflict {
                 m.state() == SwimState.ALIVE
                     && !core.isLocal(m.name())
                     && !m.address().equals(other));
-    asked.expected = members.size();
+    vote.expected = members.size();
     if (members.isEmpty()) {
-      decide(nowNanos, asked);
+      decide(nowNanos, vote);
       return;
     }
-    members.forEach(m -> inspector.inspect(m.address(), (nodes, now) -> count(now, asked, nodes)));
-    core.timers.at(nowNanos + ANSWERS_NANOS, now -> decide(now, asked));
+    members.forEach(m -> inspector.inspect(m.address(), (nodes, now) -> count(now, vote, nodes)));
+    core.timers.at(nowNanos + VOTE_TIMEOUT_NANOS, now -> decide(now, vote));
   }
 
   private boolean isFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
@@ -170,15 +170,15 @@ final class LocalNameConflict {
     return order == 0 ? ours.port() < other.port() : order < 0;
   }
 
-  private void count(long nowNanos, Round asked, List<PushPullNode> nodes) {
+  private void count(long nowNanos, Round vote, List<PushPullNode> nodes) {
     boolean hasUs = shows(nodes, core.localName, core.localAddress());
-    boolean hasOther = shows(nodes, asked.otherName, asked.other);
+    boolean hasOther = shows(nodes, vote.otherName, vote.other);
     if (hasUs != hasOther) { // a Serf agent lists both spellings of a name, and so has no vote
-      asked.forUs += hasUs ? 1 : 0;
-      asked.forOther += hasOther ? 1 : 0;
+      vote.forUs += hasUs ? 1 : 0;
+      vote.forOther += hasOther ? 1 : 0;
     }
-    if (--asked.expected == 0) {
-      decide(nowNanos, asked);
+    if (--vote.expected == 0) {
+      decide(nowNanos, vote);
     }
   }
 
@@ -187,26 +187,26 @@ final class LocalNameConflict {
         .anyMatch(n -> n.name().equals(name) && n.address().equals(address) && n.state().isUp());
   }
 
-  private void decide(long nowNanos, Round asked) {
-    if (asked.decided) {
+  private void decide(long nowNanos, Round vote) {
+    if (vote.decided) {
       return; // already decided by the last response, before the timeout
     }
-    asked.decided = true;
-    if (asked.isWon()) {
-      keep(nowNanos, asked);
-    } else if (isLower(asked.other)) {
-      core.timers.at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, asked));
+    vote.decided = true;
+    if (vote.isWon()) {
+      keep(nowNanos, vote);
+    } else if (isLower(vote.other)) {
+      core.timers.at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, vote));
     } else {
-      giveUp(nowNanos, asked);
+      giveUp(nowNanos, vote);
     }
   }
 
-  private void keep(long nowNanos, Round asked) {
+  private void keep(long nowNanos, Round vote) {
     LOG.warn(
         "the process at {} also has the name \"{}\"; this node keeps the name because {}",
-        asked.other,
-        asked.otherName,
-        asked.isUndecided()
+        vote.other,
+        vote.otherName,
+        vote.isUndecided()
             ? "that process is not known to be older"
             : "the other members have this node's address for that name");
     end(nowNanos);
@@ -217,17 +217,17 @@ final class LocalNameConflict {
     pause = core.timers.at(nowNanos + PAUSE_NANOS, now -> {});
   }
 
-  private void pingAgain(long nowNanos, Round asked) {
+  private void pingAgain(long nowNanos, Round vote) {
     boolean pinged =
         ping(
             nowNanos,
-            asked.otherName,
-            asked.other,
+            vote.otherName,
+            vote.other,
             (now, ack) -> {
               if (ack == null) {
                 end(now);
               } else {
-                giveUp(now, asked);
+                giveUp(now, vote);
               }
             });
     if (!pinged) {
@@ -236,7 +236,7 @@ final class LocalNameConflict {
   }
 
   /** Gives up the name. {@link #round} stays set, so that later claims are ignored. */
-  private void giveUp(long nowNanos, Round asked) {
-    core.delegate.onNameLost(nowNanos, asked.other);
+  private void giveUp(long nowNanos, Round vote) {
+    core.delegate.onNameLost(nowNanos, vote.other);
   }
 }

@@ -76,7 +76,9 @@ final class EngineLoop {
     stop();
   }
 
-  /** What a command fails with after {@link #stop}. From any thread. */
+  /**
+   * Returns the exception with which a command fails after {@link #stop}. Any thread may call this.
+   */
   IllegalStateException stopped() {
     return new IllegalStateException(stopReason);
   }
@@ -123,7 +125,7 @@ final class EngineLoop {
   }
 
   /**
-   * Commands of one batch: readers see all of them at once.
+   * Executes the commands as one batch, so that readers see all their changes at once.
    *
    * @throws IllegalArgumentException if the engine refused one; those after it are not executed
    * @throws IllegalStateException if there is no engine any more
@@ -157,7 +159,7 @@ final class EngineLoop {
     return question.apply(running());
   }
 
-  /** What was published last, null before the start. From any thread. */
+  /** Returns the last published state, or null before the start. Any thread may call this. */
   @Nullable NodeState state() {
     return published;
   }
@@ -223,7 +225,7 @@ final class EngineLoop {
     }
   }
 
-  /** The engine reports something, in the middle of an input. */
+  /** Handles an event that the engine reports in the middle of an input. */
   void onEvent(EngineEvent event) {
     events.add(event);
   }

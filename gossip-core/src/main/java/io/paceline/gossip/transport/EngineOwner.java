@@ -7,9 +7,9 @@ import io.paceline.gossip.engine.EngineEvent;
  * handled. It must hand off slow work, and must not throw.
  */
 public interface EngineOwner {
-  /** A new state; always before the events that led to it. */
+  /** Receives a new state, always before the events that led to it. */
   void onState(NodeState state);
 
-  /** What the engine reported, in order. */
+  /** Receives the engine's events, in order. */
   void onEvent(EngineEvent event);
 }

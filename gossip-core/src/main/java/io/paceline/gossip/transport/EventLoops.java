@@ -61,7 +61,7 @@ public final class EventLoops implements AutoCloseable {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final Io io;
   private final OwnedThreads engineThread;
@@ -137,12 +137,14 @@ public final class EventLoops implements AutoCloseable {
    */
   @Override
   public void close() {
-    engineGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    engineGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     // As a task: streams that were accepted before wait in the loop's queue to be registered, and
     // a loop that is shutting down would reject each of them with a warning.
     streams()
-        .execute(() -> streamGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS));
-    engineThread.join(PATIENCE);
-    streamThread.join(PATIENCE);
+        .execute(
+            () ->
+                streamGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    engineThread.join(SHUTDOWN_TIMEOUT);
+    streamThread.join(SHUTDOWN_TIMEOUT);
   }
 }

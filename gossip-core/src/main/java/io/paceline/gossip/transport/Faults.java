@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * logged at once the first time and then at most every ten seconds, so that a remote party cannot
  * fill a disk. Thread-safe.
  *
- * <p>A kind is made of constants of the code, never of received text: their number is bounded.
+ * <p>A kind consists only of constants, never of received text, so the number of kinds is bounded.
  */
 public final class Faults {
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -102,7 +102,7 @@ public final class Faults {
     }
   }
 
-  /** How often each kind happened, ordered by kind. */
+  /** Returns how often each kind happened, ordered by kind. */
   public Map<String, Long> counts() {
     Map<String, Long> counts = new TreeMap<>();
     kinds.forEach((kind, counted) -> counts.put(kind, counted.count.sum()));

@@ -139,7 +139,7 @@ public final class NettyDriver implements AutoCloseable {
   /**
    * Binds the sockets, without reading from them yet.
    *
-   * @throws java.net.BindException saying which address and why
+   * @throws java.net.BindException if an address cannot be bound
    */
   public static NettyDriver bind(Settings settings, EngineOwner owner) throws IOException {
     return bind(settings, owner, EventLoops.Io.best());
@@ -158,7 +158,7 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Where both sockets are bound. */
+  /** Returns where both sockets are bound. */
   public InetSocketAddress address() {
     return sockets.address();
   }
@@ -190,9 +190,9 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Listens at another IP address from now on, on the same port, and no longer at the old one.
+   * Moves the listening sockets to another IP address, on the same port.
    *
-   * @throws java.net.BindException saying why that is not possible; nothing is changed
+   * @throws java.net.BindException if that address cannot be bound; nothing is changed
    */
   public synchronized void rebind(InetAddress ip) throws IOException {
     PacketSender started = sender;
@@ -222,9 +222,10 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Hands several commands to the engine, between two inputs. What they change is seen at once. If
-   * the engine refuses one, those after it are not executed, and the future fails as above. It
-   * completes on the engine's thread, which saves a handoff: chained code must not block.
+   * Hands several commands to the engine, between two inputs. Readers see all their changes
+   * together. If the engine refuses one, those after it are not executed, and the future fails as
+   * that of {@link #command} does. It completes on the engine's thread, which saves a handoff:
+   * chained code must not block.
    */
   public CompletableFuture<Void> commands(List<? extends Command> commands) {
     return call(
@@ -299,22 +300,22 @@ public final class NettyDriver implements AutoCloseable {
     return new Shared(settings, loops, faults, this::isMember, this::address);
   }
 
-  /** Traffic received and sent since the start. */
+  /** Returns traffic received and sent since the start. */
   public TrafficCounters.Totals traffic() {
     return traffic;
   }
 
-  /** How often each kind of fault happened, of peers and of our own, ordered by kind. */
+  /** Returns how often each kind of fault happened, of peers and of our own, ordered by kind. */
   public Map<String, Long> faults() {
     return faults.counts();
   }
 
-  /** Streams of peers that are open. */
+  /** Returns the number of open streams that peers have opened. */
   public int peerStreams() {
     return limits.streams();
   }
 
-  /** Memory that the messages of all streams take, both ways. */
+  /** Returns the memory that the messages of all streams take, in both directions. */
   public long streamBytes() {
     return limits.bytes();
   }
@@ -436,7 +437,7 @@ public final class NettyDriver implements AutoCloseable {
    * @param overheadBytes what label and encryption add to a datagram
    */
   private record WireSizer(int overheadBytes) implements MessageSizer {
-    /** memberlist's budget. A checksum comes on top of it, as it does there. */
+    /** memberlist's packet budget. As in memberlist, a checksum is added on top of it. */
     private static final int BUDGET_BYTES = 1_400;
 
     @Override

@@ -7,7 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
  * share one IP address. Called on the engine's event loop, so it must not block.
  */
 public interface Routing {
-  /** Everything goes to the peer. */
+  /** The routing that sends everything directly to the peer. */
   Routing DIRECT =
       new Routing() {
         @Override

@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * The seed providers of a node, by the names that its engine knows them by.
  *
- * @param defaultPort of the entries that have none
+ * @param defaultPort the port of the entries that have none
  */
 public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
   /** Every seed is a host. */
@@ -27,7 +27,7 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
     return new SeedProviders(OrderedMap.copyOf(byName), defaultPort);
   }
 
-  /** What the engine must know of each provider. */
+  /** Returns what the engine must know of each provider. */
   public Map<String, SeedKind> kinds() {
     Map<String, SeedKind> kinds = new LinkedHashMap<>();
     byName.forEach(

@@ -59,7 +59,10 @@ public final class SeedResolver implements AutoCloseable {
   public record Found(List<PeerAddress> others, boolean local) {
     static final Found NOTHING = new Found(List.of(), false);
 
-    /** All of them, the advertised address in place of each that leads back to this process. */
+    /**
+     * Returns all addresses, with the advertised one in place of those that lead back to this
+     * process.
+     */
     List<PeerAddress> addresses(PeerAddress advertised) {
       List<PeerAddress> all = new ArrayList<>(others);
       if (local) {
@@ -93,7 +96,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * @param bound where this process listens, perhaps on a wildcard address
+   * Creates a resolver. {@code bound} supplies the address that this process listens on, which may
+   * be a wildcard.
    */
   SeedResolver(
       String name,
@@ -120,7 +124,10 @@ public final class SeedResolver implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Hands the addresses to {@code then} on some thread, none if there are none. */
+  /**
+   * Resolves a seed, and passes the addresses to {@code then} on an arbitrary thread. There may be
+   * none.
+   */
   public void resolve(String seed, Consumer<Found> then) {
     lookup(seed)
         .whenComplete(
@@ -213,7 +220,7 @@ public final class SeedResolver implements AutoCloseable {
     return new Found(limited(seed, others), local);
   }
 
-  /** A random part of a long list, so that each element has its turn. */
+  /** Returns a random part of a long list, so that every element is chosen eventually. */
   private <T> List<T> limited(String seed, List<T> all) {
     if (all.size() <= ADDRESSES_MAX) {
       return all;

@@ -47,7 +47,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
    * Binds both sockets; port 0 finds a number that is free for both.
    *
    * @param onStream configures each accepted stream, on the stream loop
-   * @throws BindException saying which address and why; nothing is left bound then
+   * @throws BindException if a socket cannot be bound; neither stays bound then
    */
   static Sockets bind(EventLoops loops, InetSocketAddress address, Consumer<Channel> onStream)
       throws IOException {

@@ -34,10 +34,10 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns whether a stream may be opened from there. */
-  boolean allowsStream(InetSocketAddress opener) {
-    boolean allows = allowed.test(opener.getAddress());
+  boolean allowsStream(InetSocketAddress source) {
+    boolean allows = allowed.test(source.getAddress());
     if (!allows) {
-      faults.count("stream refused: source not allowed", opener, NOT_ALLOWED);
+      faults.count("stream refused: source not allowed", source, NOT_ALLOWED);
     }
     return allows;
   }

@@ -29,22 +29,22 @@ public final class TrafficCounters {
     messages.incrementAndGet(type.ordinal());
   }
 
-  /** Messages of a type, by packet and by stream. */
+  /** Returns the number of messages of a type, in packets and on streams. */
   public long messages(MessageType type) {
     return messages.get(type.ordinal());
   }
 
-  /** Datagrams. */
+  /** Returns the number of datagrams. */
   public long packets() {
     return packets.sum();
   }
 
-  /** Bytes of all datagrams, without the headers of UDP and IP. */
+  /** Returns the bytes of all datagrams, without the UDP and IP headers. */
   public long packetBytes() {
     return packetBytes.sum();
   }
 
-  /** Bytes of all streams, without the headers of TCP and IP. */
+  /** Returns the bytes of all streams, without the TCP and IP headers. */
   public long streamBytes() {
     return streamBytes.sum();
   }

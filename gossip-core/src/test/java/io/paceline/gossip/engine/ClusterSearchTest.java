@@ -83,7 +83,7 @@ class ClusterSearchTest {
   void a_node_that_is_alone_becomes_the_cluster_only_with_evidence(
       Kind previous, String seeds, boolean isCluster) {
     DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
-    a.pass(ClusterSearch.PATIENCE.minusSeconds(1));
+    a.pass(ClusterSearch.TIMEOUT.minusSeconds(1));
     assertThat(a.freshness().isUnknown()).as("members that start together get time").isTrue();
 
     a.pass(Duration.ofSeconds(isCluster ? 5 : 600));

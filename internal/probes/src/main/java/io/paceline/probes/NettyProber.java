@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * that waits for its target holds no thread. Thread-safe.
  */
 public final class NettyProber implements Prober {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   /** Each watch takes a file descriptor. Checks beyond the limit have only their interval. */
   private static final int WATCHES_MAX = 1_024;
@@ -130,9 +130,9 @@ public final class NettyProber implements Prober {
   public synchronized void close() {
     closed = true;
     if (group != null) {
-      group.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      group.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
-    loopThread.join(PATIENCE);
-    resolver.close(PATIENCE);
+    loopThread.join(SHUTDOWN_TIMEOUT);
+    resolver.close(SHUTDOWN_TIMEOUT);
   }
 }

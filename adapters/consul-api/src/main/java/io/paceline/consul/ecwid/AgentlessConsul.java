@@ -22,15 +22,19 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * A client of these servers; nothing is sent yet. The first service creates a node for this
-   * process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the servers.
+   * Creates a client for the given servers, without sending anything yet. The first service creates
+   * a node for this process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the
+   * servers.
    */
   public static AgentlessConsul client(ConsulConfig config) {
     return new AgentlessConsul(
         new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
   }
 
-  /** The same with the given node. No other process may use it. */
+  /**
+   * Creates a client that registers its services on the given node. No other process may use that
+   * node.
+   */
   public static AgentlessConsul client(ConsulConfig config, RegistrationConfig node) {
     return new AgentlessConsul(new InProcessAgent(config, serviceId -> node));
   }

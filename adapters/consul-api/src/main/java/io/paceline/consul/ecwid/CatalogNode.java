@@ -59,7 +59,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     AgentlessRegistration.requireValid(instance);
   }
 
-  /** Consul limits each instance, but not their sum, so there is nothing to set aside. */
+  /** Reserves nothing, because Consul limits each instance, but not their sum. */
   @Override
   public synchronized CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
@@ -82,7 +82,8 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   }
 
   /**
-   * Like an agent, it does not wait for the servers. The registration retries and logs failures.
+   * Publishes the changes without waiting for the servers, as an agent does. The registration
+   * retries, and logs failures.
    */
   private synchronized CompletableFuture<Void> publish(
       List<ServiceInstance> registered, List<String> deregistered) {

@@ -10,8 +10,8 @@ final class DefaultNode {
   private DefaultNode() {}
 
   /**
-   * Service IDs are unique at a host's agent and survive a restart. A node's name needs both
-   * properties.
+   * Derives the node's name from a service ID. Such an ID is unique at a host's agent and survives
+   * a restart, and a node's name needs both properties.
    */
   static RegistrationConfig of(ConsulConfig config, String serviceId) {
     try {

@@ -73,8 +73,8 @@ final class InProcessAgent implements AutoCloseable {
   }
 
   /**
-   * Discovery works without a leader (Consul: {@code discovery_max_stale}). Locks must not be read
-   * stale.
+   * Makes discovery reads stale, so that they work without a leader (Consul: {@code
+   * discovery_max_stale}). Locks must not be read stale.
    */
   private static HttpCall preferStale(HttpCall call) {
     boolean discovery =

@@ -45,7 +45,7 @@ final class LinkFailure {
     return failure instanceof SSLException ? tls(root, message) : withoutSystemCall(message);
   }
 
-  /** The JDK has no types for alerts. */
+  /** Describes a TLS failure by its message, because the JDK has no types for alerts. */
   private static String tls(Throwable root, String message) {
     if (root instanceof CertificateExpiredException) {
       return "the peer's certificate has expired; renew it there";

@@ -46,7 +46,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private @Nullable Channel channel;
   private boolean inPool;
 
-  /** Whether the engine has this stream; an accepted one only once it has authenticated. */
+  /** Whether the engine has been given this stream. An accepted stream must authenticate first. */
   private boolean admitted;
 
   private @Nullable SSLEngine tlsEngine;

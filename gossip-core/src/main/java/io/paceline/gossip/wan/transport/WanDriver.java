@@ -124,7 +124,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     transport.verifyPeers(time);
   }
 
-  /** When the certificates expire. From any thread. */
+  /** Returns when the certificates expire. From any thread. */
   public List<Metric> metrics() {
     return tls.map(own -> CertificateMetrics.of("wan", own.files())).orElse(List.of());
   }

@@ -195,7 +195,7 @@ public record CheckJson(
   }
 
   /** The same with the interval and the timeout, which are shown as "" if they are zero. */
-  public CheckJson withTimes(Duration every, Duration atMost) {
+  public CheckJson withTimes(Duration newInterval, Duration newTimeout) {
     return new CheckJson(
         node,
         checkId,
@@ -207,8 +207,8 @@ public record CheckJson(
         serviceName,
         serviceTags,
         type,
-        GoDuration.text(every),
-        GoDuration.text(atMost),
+        GoDuration.text(newInterval),
+        GoDuration.text(newTimeout),
         exposedPort,
         definition,
         createIndex,
