@@ -24,6 +24,8 @@ final class MemberLog implements MembershipListener {
   private final Runnable end;
 
   /**
+   * Creates the listener.
+   *
    * @param histories returns the suspicion history of a member
    * @param end stops the agent after it has lost a name conflict
    */

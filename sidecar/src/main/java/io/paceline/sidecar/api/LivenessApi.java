@@ -28,7 +28,8 @@ public final class LivenessApi {
   /**
    * Creates the endpoint.
    *
-   * @param threads by their names; each gives its thread a task, and completes when that has run
+   * @param threads for each thread's name, a function that gives the thread a task, and returns a
+   *     future that completes when the task has run
    * @param timeout how long a task may wait before its thread counts as stuck
    */
   public LivenessApi(Map<String, Supplier<CompletableFuture<?>>> threads, Duration timeout) {
@@ -51,7 +52,10 @@ public final class LivenessApi {
     return verdict;
   }
 
-  /** A task that has failed belongs to a thread that responds, or to an agent that is stopping. */
+  /**
+   * Names the threads whose tasks are still waiting. A failed task does not count: its thread has
+   * responded, or the agent is stopping.
+   */
   private HttpReply reply(Map<String, CompletableFuture<?>> tasks) {
     String stuck =
         tasks.entrySet().stream()

@@ -22,7 +22,10 @@ import java.util.function.Supplier;
  * status} and {@code why} combine it with the members and the instances.
  */
 public final class OverviewApi {
-  /** Each cause costs a task on the gossip thread, and the page asks after every change. */
+  /**
+   * The limit on explained failures. Each costs a task on the gossip thread, and the page asks
+   * after every change.
+   */
   private static final int CAUSES_MAX = 32;
 
   private final GossipNode node;

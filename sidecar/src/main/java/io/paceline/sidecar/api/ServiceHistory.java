@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 /**
  * What has happened to the instances in the gossip catalog since this agent started. The catalog
  * itself omits the instances of a failed member, so it cannot say what is missing. This class
- * compares consecutive snapshots: an instance that vanishes together with its member is <em>lost
- * </em>, and one that vanishes while its member stays was deregistered. Thread-safe.
+ * compares consecutive snapshots: an instance that vanishes together with its member is
+ * <em>lost</em>, and one that vanishes while its member stays was deregistered. Thread-safe.
  */
 public final class ServiceHistory {
   static final Duration RETENTION = Duration.ofHours(24);
@@ -113,7 +113,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Returns the latest changes, oldest first. Losses are left out: the member's failure says it.
+   * Returns the latest changes, oldest first. Lost instances are omitted, because the member's
+   * failure already reports them.
    */
   synchronized List<Change> events() {
     update();

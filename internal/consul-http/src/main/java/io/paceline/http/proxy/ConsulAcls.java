@@ -54,14 +54,17 @@ public final class ConsulAcls implements AutoCloseable {
   private final boolean showsConsul;
   private final Optional<String> node;
 
-  /** By the identity of a body. Most responses are cached, and so are parsed only once. */
+  /**
+   * The permissions that a body needs, by the body's identity. Most responses are cached, and so
+   * are parsed only once.
+   */
   private final Cache<Bytes, Set<Permission>> neededFor =
       Caffeine.newBuilder().weakKeys().maximumSize(BODIES_MAX).executor(Runnable::run).build();
 
   /**
-   * Asks these servers. The caller closes them, after this.
+   * Creates the guard, which asks the given servers. Close it before the servers.
    *
-   * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
+   * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
    * @param showsConsul whether the agent's catalog has what it read from Consul
    * @param node the agent's node in Consul; absent if it does not register its services there
    */
@@ -74,7 +77,9 @@ public final class ConsulAcls implements AutoCloseable {
     this.node = node;
   }
 
-  /** The servers' default policy, "allow" or "deny"; absent until one has responded. */
+  /**
+   * Returns the servers' default policy, "allow" or "deny", or empty until a server has responded.
+   */
   public Optional<String> defaultPolicy() {
     return servers.defaultAclPolicy();
   }
@@ -123,7 +128,10 @@ public final class ConsulAcls implements AutoCloseable {
         .orElse(handler);
   }
 
-  /** The agent's owner can read the agent's token from its file, and so need not send it. */
+  /**
+   * Returns the caller's Consul token. The agent's owner can read the agent's token from its file,
+   * and so need not send it.
+   */
   private ConsulToken tokenOf(HttpCall call) {
     return call.aclToken()
         .map(ConsulToken::of)
@@ -145,13 +153,19 @@ public final class ConsulAcls implements AutoCloseable {
 
   // The agent itself.
 
-  /** Without a sign that Consul has ACLs, an outage of the servers must not lock operators out. */
+  /**
+   * Returns whether the agent rules apply to this call. They apply only if there is a sign that
+   * Consul has ACLs, so that an outage of the servers does not lock operators out otherwise.
+   */
   private boolean protectsAgentFrom(HttpCall call) {
     return call.caller().identity().tokenName().isEmpty()
         && (authorizer.ownToken().isPresent() || defaultPolicy().equals(Optional.of("deny")));
   }
 
-  /** A plain read runs first, because it may need the request's headers. All else waits. */
+  /**
+   * Runs a request after checking its permissions. A plain read runs first and is checked
+   * afterwards, because it may need the request's headers.
+   */
   private CompletionStage<HttpReply> operate(
       HttpCall call, Right right, HttpHandler handler, Set<Permission> needed) {
     return right == Right.READ
@@ -185,7 +199,7 @@ public final class ConsulAcls implements AutoCloseable {
         .thenCompose(ok -> handler.handle(later));
   }
 
-  /** The headers are gone by the time that the handler runs. */
+  /** Copies the token into the query, because the headers are gone by the time the handler runs. */
   private static HttpCall withToken(HttpCall call, String secret) {
     Map<String, List<String>> query = new LinkedHashMap<>(call.query());
     query.put("token", List.of(secret));
@@ -193,8 +207,8 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Refuses a registration that Consul is known to deny to the token that would write it. Consul
-   * decides anyway, so without a quick answer it is accepted.
+   * Rejects a registration early if Consul would deny it to the token that writes it. Without a
+   * quick response, the registration is accepted, because Consul checks it anyway.
    */
   private CompletableFuture<Void> foresee(
       HttpCall call, ConsulToken writer, Set<Permission> needed) {

@@ -36,9 +36,9 @@ public final class PassThrough implements AutoCloseable {
   private final Optional<SessionNode> sessionNode;
 
   /**
-   * Forwards to these servers. The caller closes them, after this.
+   * Creates a pass-through to the given servers. Close it before the servers.
    *
-   * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
+   * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
    * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
    *     through too. Sessions, transactions and prepared queries refer to the nodes that they write
    * @param sessionNode absent if the agent has no node in Consul; a session that names none then

@@ -30,7 +30,8 @@ final class ResponseRelay implements ResponseReader<HttpReply> {
   private boolean hasPermit;
 
   /**
-   * @param reply completed early for a long response, whose stream is filled afterwards
+   * Creates a relay. For a long response, {@code reply} completes early, and its stream is filled
+   * afterwards.
    */
   ResponseRelay(CompletableFuture<HttpReply> reply, Semaphore slowClients) {
     this.reply = reply;

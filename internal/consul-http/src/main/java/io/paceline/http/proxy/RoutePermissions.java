@@ -64,7 +64,9 @@ record RoutePermissions(ServiceRegistry registry) {
         || route.equals("/v1/agent/checks");
   }
 
-  /** For the routes that are refused as a whole. */
+  /**
+   * Returns the permissions of a route whose response is rejected as a whole instead of filtered.
+   */
   Optional<Function<HttpCall, Set<Permission>>> toRead(String route) {
     return switch (route) {
       case "/v1/agent/service/", "/v1/agent/health/service/id/" ->
@@ -86,7 +88,10 @@ record RoutePermissions(ServiceRegistry registry) {
     };
   }
 
-  /** For the routes that change the registry. The node is the agent's in Consul. */
+  /**
+   * Returns the permissions of a route that changes the registry. The node is the agent's node in
+   * Consul.
+   */
   Optional<Function<HttpCall, Set<Permission>>> toWrite(String route, String node) {
     Permission ofNode = new Permission("node", node, "write");
     Function<String, Stream<Permission>> ofOwner =
@@ -128,8 +133,8 @@ record RoutePermissions(ServiceRegistry registry) {
   }
 
   /**
-   * For the routes that show or operate the agent itself. Every route that no other rule covers is
-   * one of them, so a new route is protected without an entry here.
+   * Returns the permissions of a route that shows or operates the agent itself. Every route that no
+   * other rule covers is one of them, so a new route is protected without an entry here.
    *
    * @param agent the agent's name, which {@code agent} rules match
    */
@@ -182,7 +187,10 @@ record RoutePermissions(ServiceRegistry registry) {
         needed.andThen(all -> all.collect(Collectors.toCollection(LinkedHashSet::new))));
   }
 
-  /** It may replace a service of another name. Consul ignores the letter case of IDs. */
+  /**
+   * Returns the permissions to register a service, which may replace a service of another name.
+   * Consul ignores the case of IDs.
+   */
   private Stream<Permission> toRegister(ServiceDefinitionJson definition) {
     ServiceInstance instance = definition.toInstance();
     return Stream.concat(
