@@ -107,6 +107,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.httpclient,
       io.paceline.grpc,
       io.paceline.kubernetes,
       io.paceline.probes,

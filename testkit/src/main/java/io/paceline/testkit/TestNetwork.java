@@ -1,7 +1,7 @@
 package io.paceline.testkit;
 
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.transport.Routing;
+import io.paceline.gossip.transport.PeerRouting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +22,9 @@ final class TestNetwork implements AutoCloseable {
   private boolean closed;
 
   /** The routing for a new node. After {@link #close}, it is direct. */
-  synchronized Routing attach(PeerAddress node) {
+  synchronized PeerRouting attach(PeerAddress node) {
     sides.remove(node); // a stopped node may have had the port
-    return new Routing() {
+    return new PeerRouting() {
       @Override
       public boolean deliversPacket(PeerAddress peer) {
         return connects(node, peer);

@@ -21,7 +21,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.paceline.testing.fakes.AdapterContract;
-import io.paceline.testing.fakes.ScriptedServer;
+import io.paceline.testing.fakes.InstanceServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -77,7 +77,7 @@ class GrpcContractTest extends AdapterContract {
   }
 
   @Override
-  protected ScriptedServer startServer(
+  protected InstanceServer startServer(
       String name, String address, @Nullable KeyManagerFactory keys) throws IOException {
     return new GrpcServer(name, address, keys);
   }
@@ -100,7 +100,7 @@ class GrpcContractTest extends AdapterContract {
   protected void a_call_fails_with_the_reason_once_the_catalog_is_closed() {}
 
   private static final class GrpcServer
-      implements ScriptedServer, ServerCallHandler<String, String> {
+      implements InstanceServer, ServerCallHandler<String, String> {
     private final String name;
     private final Server server;
     private final int port;
@@ -131,7 +131,7 @@ class GrpcContractTest extends AdapterContract {
       SSLSession tls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
       namesByClient.put(
           requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
-          tls == null ? List.of() : ScriptedServer.serverNames(tls));
+          tls == null ? List.of() : InstanceServer.serverNames(tls));
       open.incrementAndGet();
       call.request(1);
       return new ServerCall.Listener<>() {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.AdapterContract;
+import io.paceline.testing.fakes.InstanceServer;
 import io.paceline.testing.fakes.ScriptedHttpServer;
-import io.paceline.testing.fakes.ScriptedServer;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -92,7 +92,7 @@ class DiscoveryHttpClientTest {
       nearHttp("a")
           .respond(
               request -> ScriptedHttpServer.response("303 See Other\r\nLocation: " + dead, ""));
-      ScriptedServer b = far("b");
+      InstanceServer b = far("b");
       assertThatThrownBy(() -> http.send(get(), BodyHandlers.ofString()))
           .isNotInstanceOf(ConnectException.class)
           .hasCauseInstanceOf(ConnectException.class);
@@ -102,7 +102,7 @@ class DiscoveryHttpClientTest {
 
     @Test
     void a_call_goes_through_the_proxy_of_the_client() throws Exception {
-      try (ScriptedServer proxy = startServer("proxy", "127.0.0.1", null)) {
+      try (InstanceServer proxy = startServer("proxy", "127.0.0.1", null)) {
         nearHttp("a").close();
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", proxy.port());
         HttpClient proxied = wrap(HttpClient.newBuilder().proxy(ProxySelector.of(address)));

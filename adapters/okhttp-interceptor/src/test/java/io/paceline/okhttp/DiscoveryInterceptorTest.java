@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.selection.Routing;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.AdapterContract;
+import io.paceline.testing.fakes.InstanceServer;
 import io.paceline.testing.fakes.ScriptedHttpServer;
-import io.paceline.testing.fakes.ScriptedServer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.concurrent.Future;
@@ -121,7 +121,7 @@ class DiscoveryInterceptorTest extends AdapterContract {
   void a_connect_failure_after_a_redirect_repeats_nothing_and_ejects_nothing() throws Exception {
     String dead = "http://127.0.0.1:" + Ports.free();
     nearHttp("a").respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
-    ScriptedServer b = far("b");
+    InstanceServer b = far("b");
     assertThatThrownBy(this::call).cause().hasCauseInstanceOf(ConnectException.class);
     assertThat(b.bodies()).isEmpty();
     assertThat(ejected()).isEmpty();

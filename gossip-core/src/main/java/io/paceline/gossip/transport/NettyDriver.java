@@ -104,7 +104,7 @@ public final class NettyDriver implements AutoCloseable {
   private final PeerStreams streams;
   private volatile Sockets sockets;
   private @Nullable PacketSender sender; // set by start
-  private volatile Routing routing = Routing.DIRECT;
+  private volatile PeerRouting routing = PeerRouting.DIRECT;
   private volatile boolean closed;
 
   private NettyDriver(Settings settings, EngineOwner owner, EventLoops loops) throws IOException {
@@ -282,7 +282,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /** Applies to the packets and streams that begin afterwards. */
-  public void route(Routing value) {
+  public void route(PeerRouting value) {
     routing = value;
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.httpclient.attempt;
 
 import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -54,7 +55,7 @@ public final class AttemptHttpClient extends ForwardingHttpClient {
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
     URI uri = request.uri();
-    boolean isSecure = "https".equalsIgnoreCase(uri.getScheme());
+    boolean isSecure = Names.equal(uri.getScheme(), "https");
     HttpClient sender = isSecure ? NamedTlsClients.of(client, host) : client;
     BodyPublisher body = new MarkingBody(request.bodyPublisher().orElseGet(BodyPublishers::noBody));
     HttpRequest.Builder marking =

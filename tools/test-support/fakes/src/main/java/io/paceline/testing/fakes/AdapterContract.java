@@ -106,7 +106,7 @@ public abstract class AdapterContract {
   protected String service = "orders" + serial;
 
   private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
-  private final List<ScriptedServer> servers = new ArrayList<>();
+  private final List<InstanceServer> servers = new ArrayList<>();
 
   /**
    * A POST with {@link #BODY}, or its counterpart in the client's protocol.
@@ -142,7 +142,7 @@ public abstract class AdapterContract {
    *
    * @param keys null for plain text
    */
-  protected ScriptedServer startServer(
+  protected InstanceServer startServer(
       String name, String address, @Nullable KeyManagerFactory keys)
       throws IOException, GeneralSecurityException {
     if (keys == null) {
@@ -223,12 +223,12 @@ public abstract class AdapterContract {
 
   /** Starts and registers an HTTP instance that gets all calls until it is ejected. */
   protected final ScriptedHttpServer nearHttp(String name) throws Exception {
-    ScriptedServer server = instance(name, NEAR);
+    InstanceServer server = instance(name, NEAR);
     return server instanceof ScriptedHttpServer http ? http : abort("the rule is about HTTP");
   }
 
   /** Starts and registers an instance that gets calls only while the near ones are ejected. */
-  protected final ScriptedServer far(String name) throws Exception {
+  protected final InstanceServer far(String name) throws Exception {
     return instance(name, FAR);
   }
 
@@ -255,7 +255,7 @@ public abstract class AdapterContract {
   @AfterEach
   final void closeServers() throws IOException {
     registered.values().forEach(this::deregister);
-    for (ScriptedServer server : servers) {
+    for (InstanceServer server : servers) {
       server.close();
     }
   }
@@ -264,7 +264,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void calls_are_spread_and_reuse_their_connections() throws Exception {
-    ScriptedServer a = instance("a", NEAR);
+    InstanceServer a = instance("a", NEAR);
     instance("b", NEAR);
     awaitAnswers(request(), "a", "b");
     assertThat(a.bodies()).containsOnly(BODY);
@@ -283,7 +283,7 @@ public abstract class AdapterContract {
   @Test
   protected void a_call_that_cannot_connect_is_retried_and_ejects() throws Exception {
     put("a", draft(NEAR, Ports.free()));
-    ScriptedServer b = far("b");
+    InstanceServer b = far("b");
     assertThat(call()).isEqualTo("b");
     assertThat(b.bodies()).containsExactly(BODY);
     assertThat(ejected()).contains("a");
@@ -320,8 +320,8 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_call_that_was_sent_is_not_repeated_if_its_instance_is_killed() throws Exception {
-    ScriptedServer a = connected("a"); // the clients retry by themselves on a pooled connection
-    ScriptedServer b = far("b");
+    InstanceServer a = connected("a"); // the clients retry by themselves on a pooled connection
+    InstanceServer b = far("b");
     a.freeze();
     Future<String> inFlight = send(request());
     until(() -> a.bodies().size() == 2);
@@ -336,7 +336,7 @@ public abstract class AdapterContract {
     String dead = "http://127.0.0.1:" + Ports.free();
     ScriptedHttpServer a = nearHttp("a");
     a.respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
-    ScriptedServer b = far("b");
+    InstanceServer b = far("b");
     Future<String> call = send(request());
     until(call::isDone); // it succeeds with a client that does not follow the redirect
     assertThat(a.bodies()).hasSize(1);
@@ -345,8 +345,8 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_timeout_ejects_and_the_call_is_not_repeated() throws Exception {
-    ScriptedServer a = connected("a"); // so that loading classes does not use up the timeout
-    ScriptedServer b = far("b");
+    InstanceServer a = connected("a"); // so that loading classes does not use up the timeout
+    InstanceServer b = far("b");
     a.freeze();
     failureOf(send(new Request("http", service, "/", Routing.DEFAULT, Duration.ofMillis(500))));
     until(() -> ejected().contains("a"));
@@ -356,7 +356,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_frozen_instance_gets_one_call_before_any_timeout() throws Exception {
-    ScriptedServer frozen = connected("a");
+    InstanceServer frozen = connected("a");
     instance("b", NEAR);
     instance("c", NEAR);
     awaitAnswers(request(), "a", "b", "c");
@@ -383,7 +383,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void cancelling_aborts_the_call_and_ejects_nothing() throws Exception {
-    ScriptedServer a = connected("a");
+    InstanceServer a = connected("a");
     far("b");
     a.freeze();
     Future<String> call = send(request());
@@ -420,7 +420,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void the_last_instance_gets_no_call_after_it_is_withdrawn() throws Exception {
-    ScriptedServer a = connected("a");
+    InstanceServer a = connected("a");
     deregister(Objects.requireNonNull(registered.remove("a")));
     assertNoInstance(send(request()), "no service " + service);
     assertThat(a.bodies()).hasSize(1);
@@ -497,7 +497,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void tls_sends_and_verifies_the_name_of_the_service() throws Exception {
-    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName(service));
+    InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName(service));
     assertThat(send(request("https", service)).get()).isEqualTo("a");
     assertThat(send(request("https", service)).get()).isEqualTo("a");
     assertThat(a.accepted()).isOne();
@@ -509,7 +509,7 @@ public abstract class AdapterContract {
   @Test
   protected void tls_accepts_a_wildcard_for_the_domain() throws Exception {
     String host = service + "." + DOMAIN;
-    ScriptedServer a = secure("a", NEAR, LOOPBACK, wildcard());
+    InstanceServer a = secure("a", NEAR, LOOPBACK, wildcard());
     assertThat(send(request("https", host)).get()).isEqualTo("a");
     assertThat(a.serverNames()).containsExactly(host);
   }
@@ -517,15 +517,15 @@ public abstract class AdapterContract {
   @Test
   protected void tls_uses_the_alias_although_the_address_is_a_host_name() throws Exception {
     service = ODD_NAME;
-    ScriptedServer a = secure("a", NEAR, "localhost", certificate().addSanDnsName(ALIAS));
+    InstanceServer a = secure("a", NEAR, "localhost", certificate().addSanDnsName(ALIAS));
     assertThat(send(request("https", ALIAS)).get()).isEqualTo("a");
     assertThat(a.serverNames()).containsExactly(ALIAS);
   }
 
   @Test
   protected void tls_rejects_a_certificate_for_the_address_of_the_instance() throws Exception {
-    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanIpAddress(LOOPBACK));
-    ScriptedServer b = secure("b", NEAR, "localhost", certificate().addSanDnsName("localhost"));
+    InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanIpAddress(LOOPBACK));
+    InstanceServer b = secure("b", NEAR, "localhost", certificate().addSanDnsName("localhost"));
     assertKind(failureOf(send(request("https", service))), SSLException.class);
     assertThat(a.bodies()).isEmpty();
     assertThat(b.bodies()).isEmpty();
@@ -533,7 +533,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_call_that_meets_a_wrong_certificate_is_retried_and_ejects() throws Exception {
-    ScriptedServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName("billing"));
+    InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName("billing"));
     secure("b", FAR, LOOPBACK, certificate().addSanDnsName(service));
     assertThat(send(request("https", service)).get()).isEqualTo("b");
     assertThat(a.bodies()).isEmpty();
@@ -562,7 +562,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_filter_finds_its_instance_in_any_zone_and_survives_a_retry() throws Exception {
-    ScriptedServer a = connected("a");
+    InstanceServer a = connected("a");
     put("b", draft(NEAR, Ports.free()).tags("canary"));
     put("c", draft(FAR, start("c", LOOPBACK, null).port()).tags("canary"));
     assertThat(answers(request().with(Routing.only(tag("canary"))))).containsExactly("c");
@@ -592,31 +592,31 @@ public abstract class AdapterContract {
 
   // Instances.
 
-  private ScriptedServer instance(String name, String zone) throws Exception {
-    ScriptedServer server = start(name, LOOPBACK, null);
+  private InstanceServer instance(String name, String zone) throws Exception {
+    InstanceServer server = start(name, LOOPBACK, null);
     put(name, draft(zone, server.port()));
     return server;
   }
 
   /** Starts a near instance, and calls it once. A slow first handshake leaves no trace. */
-  private ScriptedServer connected(String name) throws Exception {
-    ScriptedServer server = instance(name, NEAR);
+  private InstanceServer connected(String name) throws Exception {
+    InstanceServer server = instance(name, NEAR);
     assertThat(call()).isEqualTo(name);
     ejectedIds.remove(idOf(name));
     return server;
   }
 
-  private ScriptedServer secure(String name, String zone, String address, CertificateBuilder names)
+  private InstanceServer secure(String name, String zone, String address, CertificateBuilder names)
       throws Exception {
-    ScriptedServer server =
+    InstanceServer server =
         start(name, address, names.buildIssuedBy(AUTHORITY).toKeyManagerFactory());
     put(name, draft(zone, server.port()).address(address));
     return server;
   }
 
-  private ScriptedServer start(String name, String address, @Nullable KeyManagerFactory keys)
+  private InstanceServer start(String name, String address, @Nullable KeyManagerFactory keys)
       throws Exception {
-    ScriptedServer server = startServer(name, address, keys);
+    InstanceServer server = startServer(name, address, keys);
     servers.add(server);
     return server;
   }

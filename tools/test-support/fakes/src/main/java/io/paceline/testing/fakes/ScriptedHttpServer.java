@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSocket;
  * An HTTP/1.1 server on a real socket that can freeze and die. It records the requests, and by
  * default responds with its name. Safe for use by many threads.
  */
-public final class ScriptedHttpServer implements ScriptedServer {
+public final class ScriptedHttpServer implements InstanceServer {
   /** A request: its first line without the version, its Host header and its body. */
   public record Received(String line, String host, String body) {}
 
@@ -69,7 +69,7 @@ public final class ScriptedHttpServer implements ScriptedServer {
   public synchronized List<String> serverNames() {
     return used.stream()
         .filter(SSLSocket.class::isInstance)
-        .flatMap(socket -> ScriptedServer.serverNames(((SSLSocket) socket).getSession()).stream())
+        .flatMap(socket -> InstanceServer.serverNames(((SSLSocket) socket).getSession()).stream())
         .toList();
   }
 

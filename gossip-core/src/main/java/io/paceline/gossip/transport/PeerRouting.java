@@ -6,10 +6,10 @@ import io.paceline.gossip.message.PeerAddress;
  * Where a driver sends its packets and streams. The test kit replaces it to partition nodes that
  * share one IP address. Called on the engine's event loop, so it must not block.
  */
-public interface Routing {
+public interface PeerRouting {
   /** The routing that sends everything directly to the peer. */
-  Routing DIRECT =
-      new Routing() {
+  PeerRouting DIRECT =
+      new PeerRouting() {
         @Override
         public boolean deliversPacket(PeerAddress peer) {
           return true;

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSession;
 /**
  * A server on a real socket, in any protocol, that responds with its name until a test breaks it.
  */
-public interface ScriptedServer extends AutoCloseable {
+public interface InstanceServer extends AutoCloseable {
   /** Returns the port that it listens on. */
   int port();
 
