@@ -55,8 +55,8 @@ public final class AttemptHttpClient extends ForwardingHttpClient {
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
     URI uri = request.uri();
-    boolean isSecure = Names.equal(uri.getScheme(), "https");
-    HttpClient sender = isSecure ? NamedTlsClients.of(client, host) : client;
+    boolean needsName = Names.equal(uri.getScheme(), "https") && !host.equals(uri.getHost());
+    HttpClient sender = needsName ? NamedTlsClients.of(client, host) : client;
     BodyPublisher body = new MarkingBody(request.bodyPublisher().orElseGet(BodyPublishers::noBody));
     HttpRequest.Builder marking =
         HttpRequest.newBuilder(request, (name, value) -> true).method(request.method(), body);
@@ -64,7 +64,7 @@ public final class AttemptHttpClient extends ForwardingHttpClient {
     CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
     attempt.setProxied(isProxied(uri));
     attempt.watch(result::completeExceptionally);
-    (isSecure ? NamedTlsClients.withIpAddress(uri) : CompletableFuture.completedFuture(uri))
+    (needsName ? NamedTlsClients.withIpAddress(uri) : CompletableFuture.completedFuture(uri))
         .thenCompose(
             target -> {
               var exchange = sender.sendAsync(marking.uri(target).build(), handler, pushes);
