@@ -52,7 +52,7 @@ final class ChannelChooser {
   /** Returns the requested instances, and forgets those that are no longer eligible. */
   List<ServiceEntry> requested() {
     List<ServiceEntry> eligible = new ArrayList<>();
-    for (InstanceKey instance : requested) {
+    for (InstanceKey instance : List.copyOf(requested)) {
       if (!eligible.addAll(chooser.selection(Routing.only(instance::matches)).entries())) {
         requested.remove(instance);
       }

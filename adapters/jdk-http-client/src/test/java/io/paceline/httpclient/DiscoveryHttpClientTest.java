@@ -8,6 +8,7 @@ import io.paceline.testing.fakes.AdapterContract;
 import io.paceline.testing.fakes.InstanceServer;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -104,7 +105,8 @@ class DiscoveryHttpClientTest {
     void a_call_goes_through_the_proxy_of_the_client() throws Exception {
       try (InstanceServer proxy = startServer("proxy", "127.0.0.1", null)) {
         nearHttp("a").close();
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", proxy.port());
+        InetSocketAddress address =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port());
         HttpClient proxied = wrap(HttpClient.newBuilder().proxy(ProxySelector.of(address)));
         assertThat(proxied.send(get(), BodyHandlers.ofString()).body()).isEqualTo("proxy");
       }
