@@ -143,6 +143,7 @@ public final class LeaseApi {
   }
 
   /** Removes an instance, unless its application comes back. If that fails, its TTL still ends. */
+  @SuppressWarnings("ReferenceEquality") // A later renewal has another future.
   private CompletableFuture<Void> expire(
       ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
     return SharedThreads.completeAfter(RECONNECT_TIME, new CompletableFuture<Boolean>(), true)
@@ -150,7 +151,7 @@ public final class LeaseApi {
             waited ->
                 scoped.change(
                     draft ->
-                        reply.equals(renewals.get(id))
+                        renewals.get(id) == reply
                             && lease(id).isPresent()
                             && draft.deregister(id)))
         .thenAccept(
