@@ -151,9 +151,7 @@ public final class LeaseApi {
             waited ->
                 scoped.change(
                     draft ->
-                        renewals.get(id) == reply
-                            && lease(id).isPresent()
-                            && draft.deregister(id)))
+                        renewals.get(id) == reply && lease(id).isPresent() && draft.deregister(id)))
         .thenAccept(
             removed -> {
               if (removed) {
