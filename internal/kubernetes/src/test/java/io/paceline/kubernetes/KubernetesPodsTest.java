@@ -13,7 +13,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,11 +34,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real API server. Each test has a node of its own. */
-@Interop
+@Extended
+@Tag("kubernetes")
 @SuppressWarnings("NullAway.Init") // each test starts the member itself
 class KubernetesPodsTest {
   private static final Duration PATIENCE = ofSeconds(60);
