@@ -19,7 +19,8 @@ import java.util.TreeSet;
  * the ID of every check is unique within the node.
  *
  * <p>A check keeps its ID, because clients recognize maintenance by it and sessions name it. It
- * becomes {@code INSTANCE:ID} only if another check on the node has that ID too.
+ * becomes {@code INSTANCE:ID} only if another check on the node has that ID too, in any letter
+ * case. A number is appended if that is still not unique.
  *
  * @param services by ID, without the checks of the node
  * @param nodeChecks by ID, without the liveness check
@@ -35,26 +36,27 @@ public record NodeEntries(
     uses.put(livenessId, 1);
     // The servers remove a node that has this check but is not in their pool.
     uses.put(NodeIdentity.SERF_HEALTH, 1);
-    Set<String> reserved = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    reserved.addAll(uses.keySet());
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    taken.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {
       for (CheckReport check : instance.checks()) {
-        if (check.isNodeCheck() && !reserved.contains(check.id())) {
-          nodeChecks.putIfAbsent(check.id(), check);
-        } else {
+        if (check.isNodeCheck() && taken.add(check.id())) {
+          nodeChecks.put(check.id(), check);
+        } else if (!isWrittenForNode(check, nodeChecks)) {
           uses.merge(check.id(), 1, Integer::sum);
         }
       }
     }
     nodeChecks.keySet().forEach(id -> uses.merge(id, 1, Integer::sum));
+    taken.addAll(uses.keySet());
 
     Map<String, ServiceInstance> services = new LinkedHashMap<>();
     for (ServiceInstance instance : instances) {
       List<CheckReport> checks = new ArrayList<>();
       for (CheckReport check : instance.checks()) {
-        if (!check.isNodeCheck() || !nodeChecks.containsKey(check.id())) {
+        if (!isWrittenForNode(check, nodeChecks)) {
           boolean keepsId = uses.getOrDefault(check.id(), 0) == 1;
-          checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check)));
+          checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check, taken)));
         }
       }
       services.put(instance.id(), instance.toBuilder().checks(checks).build());
@@ -62,8 +64,19 @@ public record NodeEntries(
     return new NodeEntries(services, nodeChecks);
   }
 
-  private static CheckReport qualified(ServiceInstance instance, CheckReport check) {
-    return CheckReport.builder(instance.id() + ":" + check.id(), check.status())
+  private static boolean isWrittenForNode(CheckReport check, Map<String, CheckReport> nodeChecks) {
+    return check.isNodeCheck() && nodeChecks.containsKey(check.id());
+  }
+
+  /** Returns a copy with an ID that is not taken yet, and takes that ID. */
+  private static CheckReport qualified(
+      ServiceInstance instance, CheckReport check, Set<String> taken) {
+    String plain = instance.id() + ":" + check.id();
+    String id = plain;
+    for (int number = 2; !taken.add(id); number++) {
+      id = plain + ":" + number;
+    }
+    return CheckReport.builder(id, check.status())
         .name(check.name())
         .type(check.type())
         .notes(check.notes())

@@ -206,6 +206,15 @@ final class RegistrationEngineTest {
     assertThat(consul.status(NODE, "ttl")).isEqualTo("none");
   }
 
+  @Test
+  void checks_whose_ids_differ_only_in_case_stay_apart() {
+    CheckReport passing = CheckReport.builder("ttl", HealthStatus.PASSING).build();
+    want(checked("a", "TTL", HealthStatus.CRITICAL).toBuilder().putCheck(passing).build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:TTL")).isEqualTo("critical");
+    assertThat(consul.status(NODE, "a:ttl:2")).isEqualTo("passing");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"WEB-1:liveness", "serfHealth"})
   void check_does_not_take_the_id_of_a_liveness_check(String id) {
