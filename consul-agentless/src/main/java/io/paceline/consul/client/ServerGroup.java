@@ -127,6 +127,14 @@ public final class ServerGroup implements AutoCloseable {
         kind, config, transport, new ThreadDriver(transport, System::nanoTime, new Random()));
   }
 
+  /**
+   * Returns whether ACLs may have removed something from a response. Consul reports that only if
+   * the request has a token.
+   */
+  public boolean mayHide(ConsulResponse.Headers headers) {
+    return headers.filteredByAcls() || (headers.defaultDeny() && !config().token().isPresent());
+  }
+
   public ServerKind kind() {
     return kind;
   }

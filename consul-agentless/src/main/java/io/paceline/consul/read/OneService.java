@@ -7,6 +7,8 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.validation.Names;
@@ -23,7 +25,9 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   private static final Pattern REDIRECTED = Pattern.compile("(^|/)\\.{0,2}(/|$)");
 
-  /** Returns whether a request can name the service. No client of Consul can look up any other. */
+  /**
+   * Returns whether a request can name the service, whichever release of Go has built the servers.
+   */
   static boolean canRead(String name) {
     return !name.equals(CatalogSource.ALL)
         && PRINTABLE.matcher(name).matches()
@@ -42,6 +46,27 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
+    return send(server, request).then(result -> unlessHidden(server, result));
+  }
+
+  /**
+   * Finds out whether an empty result is due to ACLs, if Consul has not said so because this
+   * process has no token. The read is then repeated with the anonymous token.
+   */
+  private Pending<Result> unlessHidden(ConsulAddress server, Result result) {
+    if (!result.entries().isEmpty()
+        || result.headers().filteredByAcls()
+        || !servers.mayHide(result.headers())) {
+      return Pending.of(result);
+    }
+    ConsulRequest again =
+        ConsulRequest.get(servers.requestDeadline(), path().toArray(String[]::new))
+            .with(ReadConsistency.STALE)
+            .with(ConsulToken.ANONYMOUS);
+    return send(server, again).map(named -> named.headers().filteredByAcls() ? named : result);
+  }
+
+  private Pending<Result> send(ConsulAddress server, ConsulRequest request) {
     // The parameter "near" keeps a server from using its streaming backend. That backend may get
     // its data from another server, never reports a leader, and does not say what ACLs have
     // filtered.

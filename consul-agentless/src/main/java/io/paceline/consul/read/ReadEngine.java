@@ -85,7 +85,7 @@ final class ReadEngine {
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
     this.scheduler = new QueryScheduler(servers, monitor);
     this.sessions = new SessionWatch(servers, monitor, this::onVerdict);
-    this.publisher = new SnapshotPublisher(servers.kind(), published, sessions::corrected);
+    this.publisher = new SnapshotPublisher(servers, published, sessions::corrected);
     this.context =
         new QueryFollower.Context(
             servers.kind(),

@@ -249,7 +249,9 @@ final class SessionWatch {
     }
     index = index.next(response.headers().index());
     for (Owner owner : owners.values()) {
-      if (owner.verdict != Verdict.ENDED || mayHide(response) || listed.contains(owner.key)) {
+      if (owner.verdict != Verdict.ENDED
+          || servers.mayHide(response.headers())
+          || listed.contains(owner.key)) {
         review(owner);
       }
     }
@@ -284,7 +286,7 @@ final class SessionWatch {
                     monitor.server(),
                     get(servers.requestDeadline(), "session", "node", owner.node.name())
                         .with(doubtful ? ReadConsistency.CONSISTENT : ReadConsistency.STALE))
-                .map(response -> mayHide(response) || hasSession(response, owner))
+                .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner))
             : Pending.of(true);
     nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
   }
@@ -312,10 +314,6 @@ final class SessionWatch {
   private ConsulRequest get(Duration deadline, String... path) {
     ConsulRequest request = ConsulRequest.get(deadline, path);
     return hasToken() ? request : request.with(ConsulToken.ANONYMOUS);
-  }
-
-  private boolean mayHide(ConsulResponse response) {
-    return response.headers().filteredByAcls() || (!hasToken() && response.headers().defaultDeny());
   }
 
   private boolean hasToken() {

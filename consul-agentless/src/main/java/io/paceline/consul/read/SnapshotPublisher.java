@@ -12,6 +12,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.collect.AsciiTrie;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.read.CatalogPart.Result;
 import io.paceline.validation.Names;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It belongs to the driver's thread.
  */
 final class SnapshotPublisher {
+  private final ServerGroup servers;
   private final Freshness notFollowed;
   private final MemorySource published;
   private final UnaryOperator<ServiceEntry> correction;
@@ -51,8 +53,9 @@ final class SnapshotPublisher {
 
   /** Creates a publisher that applies the correction to each of Consul's entries. */
   SnapshotPublisher(
-      ServerKind kind, MemorySource published, UnaryOperator<ServiceEntry> correction) {
-    this.notFollowed = notRead(kind);
+      ServerGroup servers, MemorySource published, UnaryOperator<ServiceEntry> correction) {
+    this.servers = servers;
+    this.notFollowed = notRead(servers.kind());
     this.published = published;
     this.correction = correction;
     builder.freshness(notFollowed);
@@ -86,7 +89,7 @@ final class SnapshotPublisher {
 
   private boolean isFiltered() {
     Result all = results.get(ALL);
-    return all != null && all.headers().filteredByAcls();
+    return all != null && servers.mayHide(all.headers());
   }
 
   /** Shows what a query knows. Its result is null before the first response. */

@@ -195,16 +195,19 @@ final class ReadEngineTest {
     assertThat(reader.driver.requests).allMatch(request -> request.contains("_probe"));
   }
 
-  @Test
-  void answers_under_acls_do_not_depend_on_whether_another_client_has_listed_everything() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void answers_under_acls_do_not_depend_on_whether_another_client_has_listed_everything(
+      boolean hasToken) {
     consul.setToken(
-        "no-db",
+        hasToken ? "no-db" : "anonymous",
         """
         node_prefix "" { policy = "read" }
         service_prefix "" { policy = "read" }
         service "db" { policy = "deny" }
         """);
-    reader = new ReadingProcess(consul, ConsulToken.of("no-db"), ConsulCatalogConfig.DEFAULT);
+    ConsulToken token = hasToken ? ConsulToken.of("no-db") : ConsulToken.NONE;
+    reader = new ReadingProcess(consul, token, ConsulCatalogConfig.DEFAULT);
     Runnable check =
         () -> {
           reader.within(5, () -> reader.catalog.lookup("db").freshness().reason().contains("ACLs"));

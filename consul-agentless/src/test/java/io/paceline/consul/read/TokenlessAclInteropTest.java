@@ -1,8 +1,11 @@
 package io.paceline.consul.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
@@ -45,6 +48,21 @@ final class TokenlessAclInteropTest {
       assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
 
       assertThat(readNames(servers).isComplete()).isFalse();
+      if (defaultPolicy.equals("deny")) {
+        assertHiddenServiceIsUnknown(servers);
+      }
+    }
+  }
+
+  private static void assertHiddenServiceIsUnknown(ServerGroup servers) {
+    try (var catalog = CatalogFront.open(new ConsulSource(servers, ConsulCatalogConfig.DEFAULT))) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () -> {
+                assertThat(catalog.lookup("db").freshness()).isEqualTo(BlockingQuery.DENIED);
+                assertThat(catalog.lookup("other").isAbsent()).isTrue();
+              });
     }
   }
 
