@@ -1,9 +1,13 @@
 package io.paceline;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.CatalogSource;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerDiscovery;
@@ -20,6 +24,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
+import io.paceline.validation.Names;
 import io.paceline.wiring.BackgroundNameStore;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.StoredNames;
@@ -93,6 +98,29 @@ public final class ConsulIntegration {
         config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
     exported = merged.isPresent() && settings.gossip().orElseThrow().wan().isCandidate();
+    if (node.isPresent()) {
+      catalog.ifPresent(this::checkDatacenter);
+    }
+  }
+
+  /** Warns if the first node that is read from Consul shows that the datacenter is set wrongly. */
+  private void checkDatacenter(ServiceCatalog consul) {
+    CompletableFuture<NodeEntry> first = new CompletableFuture<>();
+    Subscription watch =
+        CatalogFront.of(consul)
+            .watchLoaded(
+                snapshot -> snapshot.nodes().stream().findAny().ifPresent(first::complete),
+                SharedThreads.EXECUTOR);
+    first.thenAccept(
+        node -> {
+          watch.close();
+          if (!Names.equal(node.datacenter(), datacenter)) {
+            log.warn(
+                "DNS and HTTP omit Consul's services, because this member's datacenter is {}; set dc to Consul's datacenter, {}",
+                datacenter,
+                node.datacenter());
+          }
+        });
   }
 
   private Optional<CatalogSource> besideGossip(GossipConfig gossip) {
@@ -150,8 +178,11 @@ public final class ConsulIntegration {
    * reject it.
    */
   CompletableFuture<Void> accepted(String id) {
-    return sync.filter(running -> !ended)
-        .orElseThrow(() -> new IllegalStateException("this member does not register in Consul"))
+    if (ended) {
+      throw new IllegalStateException("this member has left Consul");
+    }
+    return sync.orElseThrow(
+            () -> new IllegalStateException("this member does not register in Consul"))
         .accepted(id);
   }
 

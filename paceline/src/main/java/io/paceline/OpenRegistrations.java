@@ -126,6 +126,11 @@ final class OpenRegistrations {
         .accepted(registration.id());
   }
 
+  /** Returns the error that currently keeps this member from writing to Consul, if there is one. */
+  Optional<String> consulProblem() {
+    return consul.flatMap(ConsulIntegration::registration).flatMap(own -> own.state().problem());
+  }
+
   Acknowledgements drain(ServiceRegistration registration) {
     Instant until = Instant.now().plus(DRAIN_TIME);
     UnaryOperator<ServiceInstance> draining = old -> old.toBuilder().drainingUntil(until).build();

@@ -55,7 +55,9 @@ public final class ServiceRegistration implements AutoCloseable {
       owner.acceptedByConsul(this).get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
       return this;
     } catch (TimeoutException e) {
-      throw new TimeoutException("Consul has not accepted instance " + id() + " within " + timeout);
+      String reason = owner.consulProblem().map(problem -> ": " + problem).orElse("");
+      throw new TimeoutException(
+          "Consul has not accepted instance " + id() + " within " + timeout + reason);
     } catch (ExecutionException e) {
       Throwable cause = requireNonNull(e.getCause());
       String text = "could not register instance " + id() + " in Consul: " + cause.getMessage();
