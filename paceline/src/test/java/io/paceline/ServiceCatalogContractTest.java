@@ -220,6 +220,31 @@ final class ServiceCatalogContractTest {
       }
     }
 
+    @Test
+    void a_listener_that_blocks_on_a_direct_executor_does_not_stop_the_catalog()
+        throws IOException {
+      CompletableFuture<Void> blocked = new CompletableFuture<>();
+      CompletableFuture<Void> released = new CompletableFuture<>();
+      Thread test = Thread.currentThread();
+      ServiceCatalog.ServiceListener listener =
+          event -> {
+            if (!Thread.currentThread().equals(test)) {
+              blocked.complete(null);
+              released.join();
+            }
+          };
+      var watch = catalog.watch(service, listener, Runnable::run);
+      try {
+        setup.owner().register(service, "a");
+        assertThat(blocked).succeedsWithin(TIMEOUT);
+        setup.owner().register(service, "b");
+        eventually(() -> catalog.lookup(service).entries().size() == 2);
+      } finally {
+        released.complete(null);
+        watch.close();
+      }
+    }
+
     private void stays_ready() {
       assertThat(catalog.ready()).isCompleted();
       assertThat(catalog.snapshot().sourceFreshness().isUnknown()).isFalse();

@@ -114,6 +114,11 @@ public final class OwnedThreads implements ThreadFactory {
     }
   }
 
+  /** Returns whether the thread belongs to any owner. */
+  static boolean isOwned(Thread thread) {
+    return ALL.contains(thread);
+  }
+
   /** Returns whether the caller runs on one of these threads. */
   public synchronized boolean ownsCurrentThread() {
     return threads.contains(Thread.currentThread());

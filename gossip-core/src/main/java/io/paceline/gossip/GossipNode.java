@@ -9,6 +9,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.concurrent.Interrupts;
+import io.paceline.concurrent.ListenerExecutor;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
@@ -34,7 +35,6 @@ import io.paceline.gossip.node.NodeCatalog;
 import io.paceline.gossip.node.NodeEvents;
 import io.paceline.gossip.node.NodeMetrics;
 import io.paceline.gossip.node.NodeQueries;
-import io.paceline.gossip.node.OffLoopExecutor;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.serf.RequestRules;
@@ -508,7 +508,7 @@ public final class GossipNode implements AutoCloseable {
    */
   public Subscription watchCoordinates(Consumer<? super Set<String>> listener, Executor executor) {
     requireNonNull(listener, "listener");
-    return events.coordinates().watch(listener, new OffLoopExecutor(driver, executor));
+    return events.coordinates().watch(listener, new ListenerExecutor(executor));
   }
 
   /**

@@ -15,6 +15,7 @@ import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.ListenerExecutor;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
 import java.time.Duration;
@@ -25,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * The only implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the local
@@ -45,7 +45,6 @@ import java.util.function.UnaryOperator;
 public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final CatalogSource source;
   private final RemoteCatalogs remotes;
-  private final UnaryOperator<Executor> guard;
   private final LinkedSnapshots snapshots;
   private final CatalogWatches watches;
   private final Duration maxWait;
@@ -55,14 +54,9 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
-  private CatalogFront(
-      CatalogSource source,
-      RemoteCatalogs remotes,
-      UnaryOperator<Executor> guard,
-      Duration maxWait) {
+  private CatalogFront(CatalogSource source, RemoteCatalogs remotes, Duration maxWait) {
     this.source = source;
     this.remotes = remotes;
-    this.guard = guard;
     this.maxWait = maxWait;
     this.waits = new AnswerWaits(this::isPending, maxWait);
     this.snapshots = new LinkedSnapshots(source, remotes);
@@ -71,21 +65,16 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Returns a catalog without linked datacenters. Closing it closes the source. */
   public static CatalogFront open(CatalogSource source) {
-    return open(source, RemoteCatalogs.NONE, UnaryOperator.identity(), ExpectedAnswer.MAX_WAIT);
+    return open(source, RemoteCatalogs.NONE, ExpectedAnswer.MAX_WAIT);
   }
 
   /**
    * Returns a catalog with linked datacenters. Closing it closes the source.
    *
-   * @param guard wraps the executor of each listener, to keep the listener off an event loop
    * @param maxWait how long a load waits; {@link ExpectedAnswer#MAX_WAIT} except in tests
    */
-  public static CatalogFront open(
-      CatalogSource source,
-      RemoteCatalogs remotes,
-      UnaryOperator<Executor> guard,
-      Duration maxWait) {
-    CatalogFront front = new CatalogFront(source, remotes, guard, maxWait);
+  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, Duration maxWait) {
+    CatalogFront front = new CatalogFront(source, remotes, maxWait);
     // An Error from an application's executor must not stop the thread of a source.
     Runnable onChange = LoggedTask.of(front::onChange);
     front.closedWithThis.add(source.subscribe(new SourceListener(onChange, front::delivered)));
@@ -113,7 +102,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
    * one. It is closed when this catalog is.
    */
   public CatalogFront withSource(CatalogSource other) {
-    CatalogFront derived = open(other, remotes, guard, maxWait);
+    CatalogFront derived = open(other, remotes, maxWait);
     closedWithThis.add(derived::close);
     return derived;
   }
@@ -261,7 +250,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
     return watches
-        .watch(service, listener, guard.apply(executor))
+        .watch(service, listener, new ListenerExecutor(executor))
         .and(retain(service, Scope.EVERYWHERE));
   }
 
@@ -280,7 +269,7 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
    * may have only the services that other calls have requested.
    */
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watches.watchAll(listener, guard.apply(executor));
+    return watches.watchAll(listener, new ListenerExecutor(executor));
   }
 
   /** Closes the watches and the source, and ends all waits. The last snapshot can still be read. */

@@ -49,10 +49,7 @@ public final class NodeCatalog implements AutoCloseable {
     this.driver = driver;
     this.front =
         CatalogFront.open(
-            new GossipSource(events.catalog(), driver),
-            remotes,
-            executor -> new OffLoopExecutor(driver, executor),
-            ExpectedAnswer.MAX_WAIT);
+            new GossipSource(events.catalog(), driver), remotes, ExpectedAnswer.MAX_WAIT);
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.source.MemorySource;
+import io.paceline.concurrent.ListenerExecutor;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
@@ -221,7 +222,7 @@ public final class NodeEvents implements EngineOwner {
     ListenerFeed feed =
         new ListenerFeed(
             requireNonNull(listener, "listener"),
-            new OffLoopExecutor(driver, executor),
+            new ListenerExecutor(executor),
             closed -> driver.execute(() -> feeds.remove(closed)));
     earlyEvents.put(feed, new ArrayList<>());
     driver

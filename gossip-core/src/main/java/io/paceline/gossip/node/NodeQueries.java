@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.ContextLoader;
+import io.paceline.concurrent.ListenerExecutor;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Query;
@@ -56,8 +57,7 @@ public final class NodeQueries {
   public CompletableFuture<Finished> send(
       QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
     return send(
-        request,
-        new QueryFeed<QueryProgress>(listener, new OffLoopExecutor(driver, executor))::offer);
+        request, new QueryFeed<QueryProgress>(listener, new ListenerExecutor(executor))::offer);
   }
 
   private CompletableFuture<Finished> send(
@@ -96,7 +96,7 @@ public final class NodeQueries {
   public Subscription handle(String name, Consumer<? super Query> handler, Executor executor) {
     RequestRules.requireUnreserved(name);
     requireNonNull(handler, "handler");
-    Dispatcher dispatcher = new Dispatcher(name, handler, new OffLoopExecutor(driver, executor));
+    Dispatcher dispatcher = new Dispatcher(name, handler, new ListenerExecutor(executor));
     if (!events.queries().addHandler(name, dispatcher)) {
       throw new IllegalArgumentException("query \"" + name + "\" already has a handler");
     }

@@ -13,6 +13,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -36,6 +38,9 @@ public final class CatalogReaders {
   private final String kind;
   private final List<String> seeds = new ArrayList<>();
   private final Semaphore loaded = new Semaphore(0);
+
+  /** One thread runs all listeners, because a growing pool would spoil the count of threads. */
+  private final Executor listeners = Executors.newSingleThreadExecutor();
 
   /** Starts to watch one service at one host. */
   private interface Host {
@@ -97,7 +102,7 @@ public final class CatalogReaders {
             loaded.release();
           }
         },
-        Runnable::run); // the threads of a pool for listeners would spoil the count
+        listeners);
   }
 
   private Host consulClient(int number) throws IOException, InterruptedException {

@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.UnaryOperator;
 
 /**
  * A local catalog (dc1) and linked datacenters that a test fills. A datacenter's instance of a
@@ -68,7 +67,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
 
   /** Returns a catalog with these linked datacenters, and the given source for the local one. */
   public CatalogFront over(CatalogSource source) {
-    return CatalogFront.open(source, this, UnaryOperator.identity(), FakeSource.MAX_WAIT);
+    return CatalogFront.open(source, this, FakeSource.MAX_WAIT);
   }
 
   /** An instance of {@code web}. */

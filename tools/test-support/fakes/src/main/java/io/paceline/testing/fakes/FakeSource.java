@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 
 /**
  * A source that shows what the test puts there, behind the production {@link CatalogFront}. It
@@ -34,8 +33,7 @@ public final class FakeSource implements CatalogSource {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource published = new MemorySource();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
-  private final CatalogFront front =
-      CatalogFront.open(this, RemoteCatalogs.NONE, UnaryOperator.identity(), MAX_WAIT);
+  private final CatalogFront front = CatalogFront.open(this, RemoteCatalogs.NONE, MAX_WAIT);
 
   private volatile boolean pending;
   private volatile boolean requested;
