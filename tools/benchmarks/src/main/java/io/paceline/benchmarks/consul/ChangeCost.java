@@ -52,7 +52,7 @@ public final class ChangeCost {
       long nanos = -cpuNanos();
       long bytes = -allocatedBytes();
       for (int i = 0; i < changes; i++) {
-        member.register("own-0", 1000 + i);
+        member.register(ServiceInstance.builder("own-0").port(1000 + i).build());
       }
       nanos += cpuNanos();
       bytes += allocatedBytes();
