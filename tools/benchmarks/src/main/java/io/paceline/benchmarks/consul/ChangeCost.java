@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 /**
  * Measures what the change of one instance costs a member that merges gossip with Consul's catalog.
  * It prints the CPU time and the allocated bytes of all Java threads, for each number of services.
+ * A peer in the same JVM owns the other instances.
  *
  * <pre>
  * ChangeCost SERVER CHANGES SERVICES...
@@ -37,22 +39,29 @@ public final class ChangeCost {
   }
 
   private static String measure(String server, int services, int changes) throws Exception {
-    try (Paceline member =
-        Paceline.builder().bind("127.0.0.1:0").consul(server).consulRegister(false).start()) {
+    try (Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
+        Paceline member =
+            Paceline.builder()
+                .bind("127.0.0.1:0")
+                .join("127.0.0.1:" + peer.node().address().getPort())
+                .consul(server)
+                .consulRegister(false)
+                .start()) {
       member.catalog().ready().join();
       CompletableFuture.allOf(
               IntStream.range(0, services)
-                  .mapToObj(i -> ServiceInstance.builder("own-" + i).port(80).build())
-                  .map(instance -> member.registry().register(instance, List.of()))
+                  .mapToObj(i -> ServiceInstance.builder("app-" + i).port(80).build())
+                  .map(instance -> peer.registry().register(instance, List.of()))
                   .toArray(CompletableFuture[]::new))
           .join();
-      member.catalog().watch("own-0", event -> {});
-      member.catalog().load("own-0").join();
+      member.service("app-" + (services - 1)).await(Duration.ofMinutes(1));
+      member.catalog().watch("app-0", event -> {});
+      member.catalog().load("app-0").join();
 
       long nanos = -cpuNanos();
       long bytes = -allocatedBytes();
       for (int i = 0; i < changes; i++) {
-        member.register(ServiceInstance.builder("own-0").port(1000 + i).build());
+        member.register(ServiceInstance.builder("app-0").port(1000 + i).build());
       }
       nanos += cpuNanos();
       bytes += allocatedBytes();
