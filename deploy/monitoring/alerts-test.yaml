@@ -3,7 +3,7 @@
 # Each test has series that must not fire the alert, beside those that must.
 rule_files: [alerts.yaml]
 tests:
-  - name: a service fails its checks, and another loses its only host
+  - name: a service fails its checks, and another loses its hosts, of which Prometheus still reaches one
     interval: 1m
     input_series:
       - {series: 'paceline_service_instances{job="east", instance="a", service="billing", status="passing"}', values: 1 0x7}
@@ -14,6 +14,9 @@ tests:
       - {series: 'paceline_service_instances{job="east", instance="a", service="mail", status="lost"}', values: 0 1x7}
       - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="passing"}', values: 1 stale}
       - {series: 'paceline_service_instances{job="east", instance="gone", service="mail", status="warning"}', values: 0 stale}
+      - {series: 'paceline_service_instances{job="east", instance="isolated", service="mail", status="passing"}', values: 1x8}
+      - {series: 'paceline_catalog_freshness{job="east", instance="isolated", state="stale"}', values: 0 1x7}
+      - {series: 'paceline_catalog_freshness{job="east", instance="a", state="stale"}', values: 0x8}
     alert_rule_test:
       - {alertname: PacelineServiceDown, eval_time: 2m, exp_alerts: []}
       - alertname: PacelineServiceDown
@@ -303,6 +306,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'paceline_gossip_faults_total{node="a", kind="malformed stream: UNDECRYPTABLE"}', values: 1+4x20}
+      - {series: 'paceline_gossip_faults_total{node="a", kind="malformed packet: UNDECRYPTABLE"}', values: 1+4x20}
       - {series: 'paceline_gossip_faults_total{node="b", kind="malformed packet: UNDECRYPTABLE"}', values: 1 5 9x18}
       - {series: 'paceline_gossip_faults_total{node="c", kind="malformed packet: TOO_LARGE"}', values: 1+4x20}
     alert_rule_test:
@@ -310,7 +314,7 @@ tests:
       - alertname: PacelineUndecryptableGossip
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {severity: warning, node: a, kind: "malformed stream: UNDECRYPTABLE"}
+          - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a keeps receiving gossip that none of its keys can decrypt.
               runbook_url: docs/how-to/troubleshoot.md#pacelineundecryptablegossip

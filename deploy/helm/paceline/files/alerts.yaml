@@ -6,11 +6,13 @@ groups:
   - name: paceline-services
     rules:
       # Several agents report each service. Instances that were deregistered, that are in maintenance, or whose member has left
-      # are out on purpose, so a deployment or a scale-down does not fire this.
+      # are out on purpose, so a deployment or a scale-down does not fire this. An agent that is cut off still counts its own
+      # instances, which no other host finds, so only agents with a current catalog are asked.
       - alert: PacelineServiceDown
         expr: |
           max by (job, service) (
             sum by (job, instance, service) (paceline_service_instances{status=~"passing|warning"})
+              unless on (job, instance) paceline_catalog_freshness{state!="current"} == 1
           ) == 0
           and max by (job, service) (paceline_service_instances{status=~"critical|lost"}) > 0
         for: 2m
@@ -149,7 +151,9 @@ groups:
 
       - alert: PacelineUndecryptableGossip
         expr: |
-          increase(paceline_gossip_faults_total{kind=~"malformed (packet|stream): UNDECRYPTABLE"}[5m]) > 0
+          sum without (kind) (
+            increase(paceline_gossip_faults_total{kind=~"malformed (packet|stream): UNDECRYPTABLE"}[5m])
+          ) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
