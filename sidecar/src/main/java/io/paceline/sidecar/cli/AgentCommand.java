@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
+import io.netty.util.NetUtil;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
@@ -61,13 +61,18 @@ final class AgentCommand implements Callable<Integer> {
   private static String banner(Agent agent) {
     return agent.name()
         + " is up: gossip "
-        + PeerAddress.of(agent.gossipAddress())
+        + text(agent.gossipAddress())
         + ", DNS "
-        + PeerAddress.of(agent.dnsAddress())
+        + text(agent.dnsAddress())
         + ", HTTP "
-        + PeerAddress.of(agent.httpAddress())
-        + agent.wanAddress().map(wan -> ", WAN " + PeerAddress.of(wan)).orElse("")
-        + agent.metricsAddress().map(at -> ", metrics " + PeerAddress.of(at)).orElse("");
+        + text(agent.httpAddress())
+        + agent.wanAddress().map(wan -> ", WAN " + text(wan)).orElse("")
+        + agent.metricsAddress().map(at -> ", metrics " + text(at)).orElse("");
+  }
+
+  private static String text(InetSocketAddress address) {
+    return NetUtil.toSocketAddressString(
+        NetUtil.toAddressString(address.getAddress()), address.getPort());
   }
 
   private static void requireName(Agent agent) throws CommandFailure {
@@ -76,7 +81,7 @@ final class AgentCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.NAME_TAKEN,
           "the name \"%s\" belongs to the process at %s: give this agent another name with --node"
-              .formatted(agent.name(), PeerAddress.of(winner.get())));
+              .formatted(agent.name(), text(winner.get())));
     }
   }
 }

@@ -17,10 +17,12 @@ import java.util.Optional;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
@@ -33,44 +35,62 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = PacelineCommand.Version.class,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
+    commandListHeading = "",
     exitCodeListHeading = "%nExit codes:%n",
     footer = {"", "Run 'paceline COMMAND --help' for the options of a command."})
 public final class PacelineCommand implements Runnable {
   /** The heading of a footer whose lines are examples of the command. */
   static final String EXAMPLE = "%nExample:%n";
 
+  private record Group(String heading, List<Class<?>> commands) {}
+
   /** The subcommands, in the order of the help. */
-  private static final List<Class<?>> COMMANDS =
+  private static final List<Group> GROUPS =
       List.of(
-          AgentCommand.class,
-          ValidateCommand.class,
-          StatusCommand.class,
-          ReloadCommand.class,
-          KeygenCommand.class,
-          TokengenCommand.class,
-          TlsCommand.class,
-          JoinCommand.class,
-          MembersCommand.class,
-          ServicesCommand.class,
-          DatacentersCommand.class,
-          RegisterCommand.class,
-          DeregisterCommand.class,
-          MaintCommand.class,
-          DrainCommand.class,
-          WatchCommand.class,
-          MonitorCommand.class,
-          EventCommand.class,
-          QueryCommand.class,
-          WhyCommand.class,
-          RttCommand.class,
-          TagsCommand.class,
-          KeysCommand.class,
-          BootstrapCommand.class,
-          ForceLeaveCommand.class,
-          LeaveCommand.class,
-          VersionCommand.class,
-          GenerateCompletion.class,
-          HelpCommand.class);
+          new Group(
+              "Run an agent",
+              List.of(
+                  AgentCommand.class,
+                  ValidateCommand.class,
+                  ReloadCommand.class,
+                  TagsCommand.class,
+                  LeaveCommand.class)),
+          new Group(
+              "Inspect the cluster",
+              List.of(
+                  StatusCommand.class,
+                  WhyCommand.class,
+                  MembersCommand.class,
+                  ServicesCommand.class,
+                  DatacentersCommand.class,
+                  WatchCommand.class,
+                  MonitorCommand.class,
+                  RttCommand.class)),
+          new Group(
+              "Change services",
+              List.of(
+                  RegisterCommand.class,
+                  DeregisterCommand.class,
+                  MaintCommand.class,
+                  DrainCommand.class)),
+          new Group(
+              "Act on the cluster",
+              List.of(
+                  JoinCommand.class,
+                  BootstrapCommand.class,
+                  ForceLeaveCommand.class,
+                  EventCommand.class,
+                  QueryCommand.class)),
+          new Group(
+              "Manage secrets",
+              List.of(
+                  KeygenCommand.class, KeysCommand.class, TokengenCommand.class, TlsCommand.class)),
+          new Group(
+              "Other commands",
+              List.of(VersionCommand.class, GenerateCompletion.class, HelpCommand.class)));
+
+  private static final List<Class<?>> COMMANDS =
+      GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
@@ -82,7 +102,7 @@ public final class PacelineCommand implements Runnable {
     List<Class<?>> named =
         COMMANDS.stream()
             .filter(command -> !describesOthers(command))
-            .filter(command -> words.indexOf(command.getAnnotation(Command.class).name()) == 0)
+            .filter(command -> words.indexOf(name(command)) == 0)
             .toList();
     if (named.contains(AgentCommand.class)) {
       Preloading.begin();
@@ -114,10 +134,28 @@ public final class PacelineCommand implements Runnable {
       exitCodes.put(Integer.toString(code.status()), code.meaning());
     }
     commandLine.getCommandSpec().usageMessage().exitCodeList(exitCodes);
+    commandLine
+        .getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, PacelineCommand::listInGroups);
     return commandLine
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
         .setExecutionExceptionHandler(PacelineCommand::onFailure);
+  }
+
+  private static String listInGroups(Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Group group : GROUPS) {
+      Map<String, Help> commands = new LinkedHashMap<>(help.subcommands());
+      commands.keySet().retainAll(group.commands().stream().map(PacelineCommand::name).toList());
+      text.append(help.createHeading("%n%s:%n", group.heading()))
+          .append(help.commandList(commands));
+    }
+    return text.toString();
+  }
+
+  private static String name(Class<?> command) {
+    return command.getAnnotation(Command.class).name();
   }
 
   /** Prints the help if no subcommand is given. */

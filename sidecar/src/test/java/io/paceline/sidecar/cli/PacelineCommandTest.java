@@ -113,7 +113,9 @@ class PacelineCommandTest {
   @Test
   void help_lists_every_command_and_every_exit_code() {
     assertThat(run("--help")).isZero();
-    assertThat(out.toString()).contains("agent", "deregister", "Exit codes");
+    assertThat(out.toString())
+        .containsSubsequence(
+            "Run an agent:", "validate", "Change services:", "deregister", "Exit codes");
     for (ExitCode code : ExitCode.values()) {
       assertThat(out.toString()).contains(code.status() + " ");
     }
