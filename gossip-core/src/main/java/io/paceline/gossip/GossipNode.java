@@ -34,6 +34,7 @@ import io.paceline.gossip.node.AddressMonitor;
 import io.paceline.gossip.node.NodeCatalog;
 import io.paceline.gossip.node.NodeEvents;
 import io.paceline.gossip.node.NodeMetrics;
+import io.paceline.gossip.node.NodeProblems;
 import io.paceline.gossip.node.NodeQueries;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.Members;
@@ -518,6 +519,15 @@ public final class GossipNode implements AutoCloseable {
   public CompletableFuture<List<Metric>> metrics() {
     return WanMetrics.after(
         driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog)), wan);
+  }
+
+  /**
+   * Returns what keeps this node from reaching its peers now: a firewall that blocks UDP or TCP,
+   * and the errors of its seeds while its catalog is not current. The messages are meant for
+   * operators, and their wording may change.
+   */
+  public CompletableFuture<List<String>> problems() {
+    return driver.read(engine -> NodeProblems.of(engine, events.seeds()));
   }
 
   /**

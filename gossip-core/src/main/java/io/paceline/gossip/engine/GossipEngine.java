@@ -1,6 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
@@ -67,6 +68,9 @@ public interface GossipEngine {
 
   /** Returns the suspicion history of a member, oldest first. */
   List<SuspicionRecord> suspicionHistory(String member);
+
+  /** Returns the names of the alive peers that only the other protocol reaches. */
+  List<String> blockedPeers(Transport transport);
 
   /** Returns the current counters and queue lengths. */
   EngineMetrics metrics();

@@ -357,6 +357,11 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
+  public List<String> blockedPeers(Transport transport) {
+    return swim.blockedPeers(transport);
+  }
+
+  @Override
   public List<SuspicionRecord> suspicionHistory(String member) {
     return swim.suspicionHistory(member);
   }

@@ -6,6 +6,7 @@ import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -38,6 +39,7 @@ public final class SeedLog {
   private static final class Seed {
     Outcome outcome = Outcome.NONE;
     final Set<String> errors = new HashSet<>();
+    String lastFailure = "";
     long failingSinceNanos;
     boolean warns;
     boolean shared;
@@ -62,6 +64,14 @@ public final class SeedLog {
         (name, kind) ->
             seeds.computeIfAbsent(name, unused -> new Seed()).shared =
                 kind == SeedKind.SHARED_LIST);
+  }
+
+  /** Returns the last error of each seed that is failing. */
+  List<String> failures() {
+    return seeds.values().stream()
+        .filter(seed -> !seed.errors.isEmpty())
+        .map(seed -> seed.lastFailure)
+        .toList();
   }
 
   void onTried(SeedTried tried) {
@@ -105,6 +115,7 @@ public final class SeedLog {
     if (seed == null) {
       return;
     }
+    seed.lastFailure = what + ": " + DisplayText.excerpt(error);
     long nowNanos = clockNanos.getAsLong();
     if (seed.errors.isEmpty()) {
       seed.failingSinceNanos = nowNanos;

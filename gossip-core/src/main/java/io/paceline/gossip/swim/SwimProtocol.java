@@ -18,6 +18,7 @@ import io.paceline.gossip.message.PushPullNode;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -369,6 +370,17 @@ public final class SwimProtocol implements SwimView {
   /** Returns the local health score (memberlist: awareness); 0 is healthy. */
   public int healthScore() {
     return core.health.score();
+  }
+
+  /** Returns the names of the alive peers that only the other protocol reaches, sorted. */
+  public List<String> blockedPeers(Transport transport) {
+    return fallback
+        .blockedPeers(transport)
+        .flatMap(address -> Stream.ofNullable(core.table.at(address)))
+        .filter(member -> member.state().isUp())
+        .map(SwimMember::name)
+        .sorted()
+        .toList();
   }
 
   /** Returns the suspicion history of a member, oldest first. */

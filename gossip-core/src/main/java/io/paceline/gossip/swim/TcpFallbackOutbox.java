@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Falls back to TCP for peers that UDP does not reach, as detected by {@link PeerPaths}. Each
@@ -28,7 +29,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
 
   private final SwimOutbox out;
   private final OutgoingStreams streams;
-  private final Map<PeerAddress, Transport> blocked = new HashMap<>(); // looked up, never iterated
+  private final Map<PeerAddress, Transport> blocked = new HashMap<>(); // its order has no effect
   private final Set<PeerAddress> diverted = new HashSet<>(); // looked up, never iterated
   private final Set<PeerAddress> behind = new LinkedHashSet<>();
 
@@ -57,6 +58,11 @@ final class TcpFallbackOutbox implements SwimOutbox {
 
   boolean isBlocked(PeerAddress peer, Transport transport) {
     return !blocked.isEmpty() && blocked.get(peer) == transport;
+  }
+
+  /** Returns the peers for which this protocol is blocked, in any order. */
+  Stream<PeerAddress> blockedPeers(Transport transport) {
+    return blocked.keySet().stream().filter(peer -> isBlocked(peer, transport));
   }
 
   /** Returns whether a message has to avoid this protocol. If so, that is recorded. */

@@ -34,6 +34,16 @@ class SeedLogTest {
   }
 
   @Test
+  void last_error_of_a_seed_is_reported_until_the_seed_is_reached() {
+    log.onUnresolved("seed");
+    log.onTried(new SeedTried("seed", ADDRESS, "no answer", 0));
+    assertThat(log.failures()).containsExactly("could not join 127.0.0.1:1: no answer");
+
+    log.onTried(new SeedTried("seed", ADDRESS, "", 0));
+    assertThat(log.failures()).isEmpty();
+  }
+
+  @Test
   void failure_is_a_warning_once_it_has_outlasted_the_caches_of_dns() {
     for (int attempt = 0; attempt < 30; attempt++) {
       log.onUnresolved("seed");

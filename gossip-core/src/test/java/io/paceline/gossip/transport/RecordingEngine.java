@@ -1,6 +1,7 @@
 package io.paceline.gossip.transport;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Transport;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -125,6 +126,11 @@ final class RecordingEngine implements GossipEngine {
   @Override
   public EngineMetrics metrics() {
     return EngineMetrics.NONE;
+  }
+
+  @Override
+  public List<String> blockedPeers(Transport transport) {
+    return List.of();
   }
 
   @Override

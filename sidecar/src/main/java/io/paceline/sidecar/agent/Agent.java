@@ -294,13 +294,13 @@ public final class Agent implements AutoCloseable {
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
     problems.addAll(certificates.problems());
-    if (paceline
+    paceline
         .consul()
         .flatMap(ConsulIntegration::registration)
-        .filter(registration -> !registration.state().registered())
-        .isPresent()) {
-      problems.add("some services of this agent are not registered in Consul; the log says why");
-    }
+        .map(registration -> registration.state())
+        .filter(state -> !state.registered())
+        .map(state -> state.problem().orElse("the registration is still in progress"))
+        .ifPresent(cause -> problems.add("Consul lacks some services of this agent: " + cause));
     return problems;
   }
 

@@ -16,6 +16,7 @@ import io.paceline.http.routing.Router;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * {@code /v1/paceline/overview}: what is wrong, and since when. The page and the commands {@code
@@ -40,7 +41,7 @@ public final class OverviewApi {
    *
    * @param catalog the one that clients read, with all its sources
    * @param encrypted whether the agent has a gossip key
-   * @param problems what is wrong with this agent itself, apart from its catalog
+   * @param problems what is wrong with this agent itself, apart from its catalog and its gossip
    */
   public OverviewApi(
       GossipNode node,
@@ -64,7 +65,8 @@ public final class OverviewApi {
         call ->
             loadDownServices()
                 .thenCompose(loaded -> failures())
-                .thenApply(failures -> HttpReply.json(call, overview(failures))));
+                .thenCombine(node.problems(), this::overview)
+                .thenApply(overview -> HttpReply.json(call, overview)));
   }
 
   private CompletableFuture<Void> loadDownServices() {
@@ -109,14 +111,14 @@ public final class OverviewApi {
   private record ChangeJson(
       String what, String service, @SerializedName("ID") String id, String node, String time) {}
 
-  private Overview overview(List<FailureJson> failures) {
+  private Overview overview(List<FailureJson> failures, List<String> gossipProblems) {
     CatalogSnapshot snapshot = catalog.snapshot();
     Freshness freshness = snapshot.sourceFreshness();
     return new Overview(
         dnsDomain,
         encrypted,
         new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
-        problems.get(),
+        Stream.concat(gossipProblems.stream(), problems.get().stream()).toList(),
         failures,
         history.down().stream()
             .filter(one -> snapshot.service(one.service()).isAbsent()) // Consul may have one

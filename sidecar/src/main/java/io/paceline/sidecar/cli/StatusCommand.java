@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Say whether the agent is well.",
-      "An agent is well if its catalog is current, its files and certificates are valid, and"
+      "An agent is well if its catalog is current, no firewall blocks its gossip, its files and certificates are valid, and"
           + " Consul, if it is used, has its services. Otherwise the command lists the problems"
           + " and exits with code 11. Failed members and unhealthy instances are shown, but are"
           + " not problems of the agent."
@@ -40,7 +40,7 @@ final class StatusCommand implements Callable<Integer> {
     JsonObject catalog = overview.getAsJsonObject("Catalog");
     List<String> problems = new ArrayList<>(AgentJson.texts(overview, "Problems"));
     if (!text(catalog, "State").equals("current")) {
-      problems.add(0, "the catalog is " + text(catalog, "State") + ": " + text(catalog, "Reason"));
+      problems.add("the catalog is " + text(catalog, "State") + ": " + text(catalog, "Reason"));
     }
     List<String> unhealthy =
         AgentJson.objects(overview.get("Unhealthy")).stream()

@@ -71,7 +71,7 @@ export class Seen {
 
   troubles() {
     return {
-      agent: this.overview.Problems ?? [],
+      agent: [...(this.overview.Problems ?? []), this.cluster.doubt].filter(Boolean),
       members: this.members.filter(isTrouble),
       services: this.services.filter(isTrouble),
       datacenters: wanTroubles(this.wan),
@@ -101,10 +101,11 @@ function verdict(seen) {
     instances.length === 0 || instances.some((one) => isTrouble(one) && !(one.status === 'lost' && troubled.has(one.node)));
   const others = services.filter(hasOwnCause);
   const troubles = [
+    // These come first, because they may be why this agent sees the others.
+    ...agent.map((text) => el('li', { key: text }, shape('warning'), `${seen.self.NodeName ?? 'This agent'}: ${text}`)),
     ...members.map((member) => memberTrouble(member, seen)),
     ...others.filter(({ serving }) => serving === 0).map(serviceTrouble),
     ...datacenters.map(wanTrouble),
-    ...agent.map((text) => el('li', { key: text }, shape('warning'), `${seen.self.NodeName ?? 'This agent'}: ${text}`)),
     ...others.filter(({ serving }) => serving > 0).map(serviceTrouble),
   ];
   const worst = failed + dead > 0 ? 'critical' : troubles.length > 0 ? 'warning' : 'passing';

@@ -61,6 +61,7 @@ class DiagnosisCommandsTest {
       Result status = run(agent, "status");
       assertThat(status.status()).isEqualTo(11);
       assertThat(status.out()).contains("a is not well:", "web.yaml:1:");
+      await().until(() -> run(agent, "status").out().contains("- could not join 127.0.0.1:1: "));
     }
   }
 

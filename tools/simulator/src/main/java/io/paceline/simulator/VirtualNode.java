@@ -2,6 +2,7 @@ package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.PreviousRun;
@@ -129,6 +130,11 @@ public final class VirtualNode {
   /** The catalog that this node shows. */
   public CatalogSnapshot catalog() {
     return process().engine().catalog();
+  }
+
+  /** Returns the names of the peers for which the node has found this protocol blocked. */
+  public List<String> blockedPeers(Transport transport) {
+    return process().engine().blockedPeers(transport);
   }
 
   /** Every instance whose registration this node accepted and that was not deregistered. */

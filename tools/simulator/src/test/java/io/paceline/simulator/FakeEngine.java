@@ -1,6 +1,7 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Transport;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -120,6 +121,11 @@ final class FakeEngine implements GossipEngine {
   @Override
   public EngineMetrics metrics() {
     return EngineMetrics.NONE;
+  }
+
+  @Override
+  public List<String> blockedPeers(Transport transport) {
+    return List.of();
   }
 
   @Override

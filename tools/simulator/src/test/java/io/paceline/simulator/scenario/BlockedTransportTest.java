@@ -176,8 +176,13 @@ class BlockedTransportTest {
 
   @Test
   void both_protocols_are_used_again_after_the_firewall_is_gone() {
-    Scenario scenario = cluster(3, 1).drop(Transport.UDP, "c").hold(MINUTE).heal();
-    scenario.hold(Duration.ofMinutes(2));
+    Scenario scenario = cluster(3, 1).drop(Transport.UDP, "c").hold(MINUTE);
+    VirtualNode c = scenario.simulation().node("c");
+    assertThat(c.blockedPeers(Transport.UDP)).containsExactly("a", "b");
+    assertThat(c.blockedPeers(Transport.TCP)).isEmpty();
+
+    scenario.heal().hold(Duration.ofMinutes(2));
+    assertThat(c.blockedPeers(Transport.UDP)).isEmpty();
     reports.warnings.clear();
     scenario.hold(Duration.ofMinutes(20));
     assertThat(reports.warnings).isEmpty();
