@@ -1,95 +1,122 @@
 package io.paceline.sidecar.e2e;
 
-import static org.awaitility.Awaitility.await;
-
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 
 /**
- * A real systemd as PID 1 of new namespaces, with the unit from {@code deploy/}. All their
- * processes stop with it. Needs root.
+ * A host with a real systemd as PID 1 of new namespaces. It has the programs of this machine, but
+ * its own files and network. It ends with this JVM at the latest. Needs root.
  */
 final class InitSystem implements AutoCloseable {
-  private static final Duration UP_MAX = Duration.ofSeconds(60);
-  private static final List<String> NAMESPACES =
-      List.of("--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup");
+  private static final String BOOTED = "init ";
 
-  private final Process process;
-  private final long pid;
+  private final String name;
+  private final ChildProcess process;
+  private volatile String pid = "";
 
-  private InitSystem(Process process, long pid) {
+  private InitSystem(String name, ChildProcess process) {
+    this.name = name;
     this.process = process;
-    this.pid = pid;
   }
 
-  /** Up, with nothing started yet. Its output goes to a file in the directory. */
-  static InitSystem start(Path directory) throws IOException {
-    return start(
-        directory,
-        List.of(
-            PacelineJar.path(),
-            Path.of("..", "deploy", "systemd", "paceline.service").toAbsolutePath(),
-            Path.of(System.getProperty("java.home"), "bin", "java")));
-  }
-
-  /** The same without Paceline; the package is at {@code /opt/paceline.deb} or {@code .gz}. */
-  static InitSystem withPackage(Path directory, Path file) throws IOException {
-    return start(directory, List.of(file));
-  }
-
-  private static InitSystem start(Path directory, List<Path> files) throws IOException {
+  /** Boots a host of this name, without Paceline. Its output goes to a file in the directory. */
+  static InitSystem boot(Path directory, String name) throws IOException {
     RealProgram.SYSTEMD_ANALYZE.path();
-    Path script = directory.resolve("init-system");
-    try (InputStream source =
-        Objects.requireNonNull(InitSystem.class.getResourceAsStream("/init-system"))) {
-      Files.copy(source, script);
-    }
-    List<String> words = new ArrayList<>(List.of("unshare", "--fork", "--kill-child"));
-    words.addAll(NAMESPACES);
-    words.addAll(List.of("--propagation", "private", "bash", script.toString()));
-    files.forEach(file -> words.add(file.toString()));
-    Path log = directory.resolve("systemd.log");
-    Process process =
-        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      Optional<ProcessHandle> first =
-          await().atMost(UP_MAX).until(() -> process.children().findFirst(), Optional::isPresent);
-      InitSystem system = new InitSystem(process, first.orElseThrow().pid());
-      await()
-          .atMost(UP_MAX)
-          .failFast("it ended", () -> !process.isAlive())
-          .until(() -> system.run("systemctl", "is-active", "basic.target").exitCode() == 0);
-      return system;
-    } catch (RuntimeException e) {
-      process.destroyForcibly();
-      throw new AssertionError("no systemd; it said: " + PacelineJar.text(log), e);
-    }
+    Path script = Path.of("src/test/resources/init-system").toAbsolutePath();
+    Path disk = Files.createDirectory(directory.resolve(name + ".disk"));
+    var command = new ProcessBuilder("bash", script.toString(), name, disk.toString());
+    var host = new InitSystem(name, ChildProcess.start(command, directory.resolve(name + ".log")));
+    host.awaitBoot(0);
+    return host;
   }
 
-  /** Runs a program inside. */
+  /** Shuts the host down in order, and waits until it has started its enabled units again. */
+  void reboot() {
+    int earlierBoots = boots().size();
+    run("systemctl", "reboot"); // the shutdown may kill this command
+    awaitBoot(earlierBoots);
+  }
+
+  private void awaitBoot(int earlierBoots) {
+    process.await("systemd", () -> boots().size() > earlierBoots);
+    pid = boots().get(earlierBoots).substring(BOOTED.length());
+    process.await(
+        "the end of the boot",
+        () ->
+            run("systemctl", "is-system-running", "--wait").out().matches("(running|degraded)\n"));
+  }
+
+  private List<String> boots() {
+    return process.output().lines().filter(line -> line.startsWith(BOOTED)).toList();
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Gives this host a link {@code eth0}. Its end at the other host has the name of this one. */
+  void connectTo(InitSystem other) {
+    String link = "ip link add eth0 netns %s type veth peer name %s netns %s";
+    PacelineJar.succeed(new ProcessBuilder("sh", "-c", link.formatted(pid, name, other.pid)));
+  }
+
+  /** Runs a program as root, in the host's folder {@code /srv}. */
   Result run(String... words) {
-    List<String> command = new ArrayList<>(List.of("nsenter", "--target", Long.toString(pid)));
-    command.addAll(NAMESPACES);
-    command.addAll(List.of(words));
-    return PacelineJar.finish(new ProcessBuilder(command));
+    return PacelineJar.finish(inside(words));
   }
 
-  /** One property of the unit. */
-  String property(String name) {
-    return run("systemctl", "show", "--value", "--property", name, "paceline").out().strip();
+  /** Runs shell commands, each of which must succeed, and returns their output. */
+  String sh(String commands) {
+    return PacelineJar.succeed(inside("bash", "-ec", commands));
+  }
+
+  private ProcessBuilder inside(String... words) {
+    List<String> command = new ArrayList<>(List.of("nsenter", "--target", pid));
+    command.addAll(List.of("--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup"));
+    command.addAll(List.of("env", "-i", "--chdir=/srv", "PATH=/usr/local/bin:/usr/sbin:/usr/bin"));
+    command.addAll(List.of(words));
+    return new ProcessBuilder(command);
+  }
+
+  /** Returns the path at which this JVM reaches a file of the host, until the next reboot. */
+  Path file(String path) {
+    return Path.of("/proc", pid, "root", path);
+  }
+
+  /** Copies a file to the host, with its mode. */
+  void copy(Path source, String path) throws IOException {
+    run("mkdir", "-p", String.valueOf(Path.of(path).getParent()));
+    Files.copy(source, file(path), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  void write(String path, String text) {
+    PacelineJar.succeed(
+        inside("sh", "-ec", "mkdir -p \"${0%/*}\"; printf %s \"$1\" >\"$0\"", path, text));
+  }
+
+  /** Writes, enables and starts a unit, which is the given text without its section [Install]. */
+  void startUnit(String unit, String text) {
+    write(
+        "/etc/systemd/system/" + unit + ".service",
+        text + "\n[Install]\nWantedBy=multi-user.target\n");
+    sh("systemctl enable --now " + unit);
+  }
+
+  /** Returns one property of Paceline's unit. */
+  String property(String property) {
+    return run("systemctl", "show", "--value", "--property", property, "paceline").out().strip();
   }
 
   @Override
-  public void close() {
-    process.destroyForcibly();
+  public void close() throws IOException {
+    process.closeInput();
+    process.awaitExit();
   }
 }

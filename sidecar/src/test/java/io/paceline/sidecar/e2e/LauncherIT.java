@@ -162,29 +162,34 @@ class LauncherIT {
 
   @Test
   void debian_package_is_installed_upgraded_and_removed() throws IOException {
-    try (InitSystem host = InitSystem.withPackage(directory, debianPackage())) {
-      assertThat(sh(host, "dpkg -i /opt/paceline.deb")).contains("systemctl enable --now paceline");
+    try (InitSystem host = InitSystem.boot(directory, "debian")) {
+      host.copy(debianPackage(), "/opt/paceline.deb");
+      assertThat(host.sh("dpkg -i /opt/paceline.deb")).contains("systemctl enable --now paceline");
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
       // -Xshare:on fails unless the class archive is valid at the installed path.
-      sh(host, "JDK_JAVA_OPTIONS=-Xshare:on paceline keygen --file /etc/paceline/keyring.json");
-      sh(host, "chown paceline /etc/paceline/keyring.json");
-      sh(
-          host,
+      host.sh("JDK_JAVA_OPTIONS=-Xshare:on paceline keygen --file /etc/paceline/keyring.json");
+      host.sh("chown paceline /etc/paceline/keyring.json");
+      host.sh(
           "sed -i 's/^join:.*/node: packaged/; s/0.0.0.0/127.0.0.1/' /etc/paceline/paceline.yaml");
-      sh(host, "systemctl enable --now paceline");
+      host.sh("systemctl enable --now paceline");
       String first = awaitAgent(host);
 
-      sh(host, "dpkg -i /opt/paceline.deb");
+      host.sh("dpkg -i /opt/paceline.deb");
       assertThat(awaitAgent(host)).isNotEqualTo(first);
 
-      sh(host, "dpkg --remove paceline");
+      host.sh("echo 'no-such-option: 1' >>/etc/paceline/paceline.yaml");
+      assertThat(host.run("dpkg", "-i", "/opt/paceline.deb").exitCode()).isNotZero();
+      host.sh("sed -i /no-such-option/d /etc/paceline/paceline.yaml && dpkg -i /opt/paceline.deb");
+      assertThat(host.property("ActiveState")).isEqualTo("active");
+
+      host.sh("dpkg --remove paceline");
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
       await()
-          .until(() -> sh(host, "journalctl -u paceline | tail -n 8").contains("left the cluster"));
+          .until(() -> host.sh("journalctl -u paceline | tail -n 8").contains("left the cluster"));
       assertThat(installedFiles(host))
           .contains("paceline.yaml", "/var/lib/paceline")
           .doesNotContain("/usr/");
-      sh(host, "dpkg --purge paceline");
+      host.sh("dpkg --purge paceline");
       assertThat(installedFiles(host).lines())
           .containsExactly("/etc/paceline", "/etc/paceline/keyring.json");
     }
@@ -197,29 +202,29 @@ class LauncherIT {
             new ProcessBuilder(
                 "../deploy/tarball/build", directory + "/paceline", directory.toString()));
     assertThat(built.exitCode()).as(built.err()).isZero();
-    Path logs = Files.createDirectory(directory.resolve("tarball"));
-    try (InitSystem host = InitSystem.withPackage(logs, Path.of(built.out().strip()))) {
-      sh(host, "cd /tmp && tar -xzf /opt/paceline.gz && paceline/install");
+    try (InitSystem host = InitSystem.boot(directory, "tarball")) {
+      host.copy(Path.of(built.out().strip()), "/opt/paceline.gz");
+      host.sh("cd /tmp && tar -xzf /opt/paceline.gz && paceline/install");
       assertThat(host.property("ActiveState")).isEqualTo("inactive");
-      sh(host, "echo 'node: packaged' >/etc/paceline/paceline.yaml");
-      sh(host, "systemctl enable --now paceline");
-      sh(host, "JDK_JAVA_OPTIONS=-Xshare:on paceline register --name web --port 80");
-      String first = sh(host, "readlink /opt/paceline");
+      host.sh("echo 'node: packaged' >/etc/paceline/paceline.yaml");
+      host.sh("systemctl enable --now paceline");
+      host.sh("JDK_JAVA_OPTIONS=-Xshare:on paceline register --name web --port 80");
+      String first = host.sh("readlink /opt/paceline");
 
-      sh(host, "echo '# another version' >>/tmp/paceline/systemd/paceline.service");
-      sh(host, "echo 'no-such-option: 1' >>/etc/paceline/paceline.yaml");
+      host.sh("echo '# another version' >>/tmp/paceline/systemd/paceline.service");
+      host.sh("echo 'no-such-option: 1' >>/etc/paceline/paceline.yaml");
       String process = host.property("MainPID");
       assertThat(host.run("/tmp/paceline/install").err()).contains("was not changed");
       assertThat(host.property("MainPID")).isEqualTo(process);
-      assertThat(sh(host, "readlink /opt/paceline")).isEqualTo(first);
+      assertThat(host.sh("readlink /opt/paceline")).isEqualTo(first);
 
-      sh(host, "sed -i /no-such-option/d /etc/paceline/paceline.yaml && /tmp/paceline/install");
+      host.sh("sed -i /no-such-option/d /etc/paceline/paceline.yaml && /tmp/paceline/install");
       assertThat(host.property("MainPID")).isNotEqualTo(process);
-      assertThat(sh(host, "readlink /opt/paceline")).isNotEqualTo(first);
+      assertThat(host.sh("readlink /opt/paceline")).isNotEqualTo(first);
 
-      sh(host, "/opt/paceline.previous/install");
-      assertThat(sh(host, "readlink /opt/paceline")).isEqualTo(first);
-      assertThat(sh(host, "paceline services")).contains("web");
+      host.sh("/opt/paceline.previous/install");
+      assertThat(host.sh("readlink /opt/paceline")).isEqualTo(first);
+      assertThat(host.sh("paceline services")).contains("web");
     }
   }
 
@@ -240,13 +245,7 @@ class LauncherIT {
   }
 
   private static String installedFiles(InitSystem host) {
-    return sh(host, "find /etc /usr/bin /usr/lib /var/lib -maxdepth 4 -path '*paceline*'");
-  }
-
-  private static String sh(InitSystem host, String command) {
-    Result result = host.run("sh", "-c", command);
-    assertThat(result.exitCode()).as("%s: %s", command, result.err()).isZero();
-    return result.out();
+    return host.sh("find /etc /usr/bin /usr/lib /var/lib -maxdepth 4 -path '*paceline*'");
   }
 
   private static String debug(RunningAgent agent, String what) throws IOException {

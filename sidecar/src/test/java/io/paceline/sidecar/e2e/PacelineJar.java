@@ -68,6 +68,15 @@ final class PacelineJar {
     return jar;
   }
 
+  /** Runs any process, which must succeed, and returns its output. */
+  static String succeed(ProcessBuilder command) {
+    Result result = finish(command);
+    if (result.exitCode() != 0) {
+      throw new AssertionError(command.command() + " failed: " + result);
+    }
+    return result.out();
+  }
+
   /** Runs any process to its end; what takes too long is killed and fails. */
   static Result finish(ProcessBuilder command) {
     try {

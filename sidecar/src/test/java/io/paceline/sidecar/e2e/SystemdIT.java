@@ -17,9 +17,22 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemdIT {
   @TempDir Path directory;
 
+  /** A script takes the place of the launcher, which takes a while to build. */
+  private InitSystem bootWithUnit() throws IOException {
+    InitSystem system = InitSystem.boot(directory, "unit");
+    system.copy(PacelineJar.path(), "/opt/paceline/lib/paceline.jar");
+    system.copy(
+        Path.of("../deploy/systemd/paceline.service"), "/etc/systemd/system/paceline.service");
+    system.write(
+        "/opt/paceline/bin/paceline",
+        "#!/bin/sh\nexec '%s' -jar /opt/paceline/lib/paceline.jar \"$@\"\n"
+            .formatted(PacelineJar.JAVA));
+    system.sh("chmod -R 755 /opt/paceline; useradd --system --user-group paceline");
+    return system;
+  }
+
   private static void configure(InitSystem system, String yaml) {
-    String write = "mkdir -p /etc/paceline && echo '" + yaml + "' > /etc/paceline/paceline.yaml";
-    assertThat(system.run("sh", "-c", write).exitCode()).isZero();
+    system.write("/etc/paceline/paceline.yaml", yaml);
   }
 
   private static void eventually(Callable<Boolean> condition) {
@@ -45,7 +58,7 @@ class SystemdIT {
   @Test
   void the_unit_answers_comes_back_after_a_crash_and_leaves_on_a_stop_but_not_on_a_restart()
       throws IOException {
-    try (InitSystem system = InitSystem.start(directory)) {
+    try (InitSystem system = bootWithUnit()) {
       configure(system, "node: unit");
       assertThat(system.run("systemctl", "start", "paceline").err()).isEmpty();
       assertThat(system.run("curl", "-s", "127.0.0.1:8500/readyz").out()).isEqualTo("ready\n");
@@ -75,7 +88,7 @@ class SystemdIT {
 
   @Test
   void the_command_leave_and_a_shutdown_of_the_host_leave_the_cluster() throws IOException {
-    try (InitSystem system = InitSystem.start(directory)) {
+    try (InitSystem system = bootWithUnit()) {
       configure(system, "node: unit");
       system.run("systemctl", "start", "paceline");
       awaitLog(system, "unit is up");
@@ -96,7 +109,7 @@ class SystemdIT {
 
   @Test
   void a_permanent_error_causes_no_restart() throws IOException {
-    try (InitSystem system = InitSystem.start(directory)) {
+    try (InitSystem system = bootWithUnit()) {
       configure(system, "bind: 0.0.0.0:7946"); // without a key
       assertThat(system.run("systemctl", "start", "paceline").exitCode()).isNotZero();
       eventually(() -> system.property("ActiveState").equals("failed"));
@@ -108,7 +121,7 @@ class SystemdIT {
   @Test
   void a_reload_works_over_https_and_fails_for_an_invalid_file() throws IOException {
     TestCa.Issued files = new TestCa(directory, "ca").issue("unit.example");
-    try (InitSystem system = InitSystem.start(directory)) {
+    try (InitSystem system = bootWithUnit()) {
       configure(
           system,
           "{node: unit, http: \"127.0.0.2:8501\", http-anonymous: none, service-dir:"
@@ -143,7 +156,7 @@ class SystemdIT {
   /** More often than the five times after which systemd gives up by default. */
   @Test
   void an_address_that_is_missing_is_waited_for() throws IOException {
-    try (InitSystem system = InitSystem.start(directory)) {
+    try (InitSystem system = bootWithUnit()) {
       configure(system, "{node: unit, bind: 192.0.2.1, allow-unencrypted: true}");
       system.run("mkdir", "-p", "/run/systemd/system/paceline.service.d");
       String quick =

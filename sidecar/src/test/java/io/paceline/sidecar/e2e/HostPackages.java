@@ -1,0 +1,53 @@
+package io.paceline.sidecar.e2e;
+
+import io.paceline.testing.MarkdownPage;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The tarball and the Debian package of one version, built by the commands of the guide. */
+record HostPackages(Path folder, String version) {
+  /** Builds the packaged jar's version, in a folder that takes the place of the clone. */
+  static HostPackages build(Path clone) throws IOException {
+    return build(clone, "");
+  }
+
+  /** Builds the same code, with a suffix after its version. */
+  static HostPackages build(Path clone, String suffix) throws IOException {
+    Path jar = Files.createDirectories(clone.resolve("sidecar/target")).resolve("paceline.jar");
+    Files.createSymbolicLink(clone.resolve("deploy"), Path.of("../deploy").toRealPath());
+    try (FileSystem zip = FileSystems.newFileSystem(Files.copy(PacelineJar.path(), jar))) {
+      Path manifest = zip.getPath("META-INF/MANIFEST.MF");
+      Files.writeString(
+          manifest,
+          Files.readString(manifest).replaceFirst("Implementation-Version: .*", "$0" + suffix));
+    }
+    MarkdownPage guide = MarkdownPage.read("docs/how-to/install.md");
+    Stream.of("Install the Debian package", "Install the tarball")
+        .flatMap(heading -> guide.block(heading, "sh").lines())
+        .distinct()
+        .forEach(command -> sh(clone, command));
+    String version = sh(clone, "target/launcher/bin/paceline version").replace("paceline", "");
+    return new HostPackages(clone.resolve("target"), version.strip());
+  }
+
+  private static String sh(Path clone, String command) {
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", command).directory(clone.toFile());
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    shell.environment().put("DPKG_DEB_COMPRESSOR_TYPE", "none"); // xz is slow
+    return PacelineJar.succeed(shell);
+  }
+
+  /** Runs commands on a host, in a temporary folder that has only these packages. */
+  void runWith(InitSystem host, String commands) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        host.copy(file, "/tmp/packages/" + file.getFileName());
+      }
+    }
+    host.sh("cd /tmp/packages\n" + commands + "rm -r /tmp/packages");
+  }
+}

@@ -1,0 +1,401 @@
+package io.paceline.sidecar.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.testing.Extended;
+import io.paceline.testing.MarkdownPage;
+import io.paceline.testing.RealProgram;
+import io.paceline.testing.TestCa;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three hosts with systemd follow all guides for operators at once (docs/testing.md). The commands
+ * and the settings are read from the guides. This class adds only what they describe in prose, such
+ * as copying a file to the other hosts.
+ */
+@Extended
+@Tag("hosts")
+final class ProductionHostsIT {
+  private static final String CONFIG = "/etc/paceline/paceline.yaml";
+  private static final String KEYRING = "/etc/paceline/keyring.json";
+  private static final String TOKENS = "/etc/paceline/tokens";
+  private static final String SERVER_ADDRESS = "10.0.0.10";
+
+  private static HostPackages current;
+  private static HostPackages next;
+
+  @TempDir Path directory;
+
+  private final List<InitSystem> hosts = new ArrayList<>();
+  private InitSystem first;
+  private TestCa ca;
+
+  /** Runs Prometheus and Consul's server, and is the switch of the network. */
+  private InitSystem server;
+
+  @BeforeAll
+  static void buildPackages(@TempDir Path clones) throws IOException {
+    current = HostPackages.build(clones.resolve("current"));
+    next = HostPackages.build(clones.resolve("next"), ".1");
+    assertThat(next.version()).isNotEqualTo(current.version());
+  }
+
+  @BeforeEach
+  void bootHosts() throws IOException {
+    ca = new TestCa(directory, "ca");
+    server = InitSystem.boot(directory, "server");
+    server.sh("ip link add lan address 02:00:00:00:00:01 up type bridge");
+    server.sh("ip address add " + SERVER_ADDRESS + "/24 dev lan");
+    for (String name : List.of("web-1", "web-2", "web-3")) {
+      InitSystem host = InitSystem.boot(directory, name);
+      hosts.add(host);
+      host.connectTo(server);
+      server.sh("ip link set " + name + " master lan up");
+      host.sh("ip address add " + address(host) + "/24 dev eth0; ip link set eth0 up");
+      host.sh("rm -rf /usr/lib/jvm; ! command -v java");
+      // The agents share a machine, and do not run long enough for the optimizing compiler.
+      host.write(
+          "/etc/systemd/system/paceline.service.d/jvm.conf",
+          "[Service]\nEnvironment=JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n");
+      host.write("/etc/apt/apt.conf.d/yes", "APT::Get::Assume-Yes true;\n");
+    }
+    first = hosts.get(0);
+  }
+
+  @AfterEach
+  void printJournalsAndStopHosts() throws IOException {
+    for (InitSystem host : Stream.concat(hosts.stream(), Stream.of(server)).toList()) {
+      System.out.println(host.run("journalctl", "--output=short-precise").out());
+      host.close();
+    }
+  }
+
+  @Test
+  void no_lookup_fails_while_a_cluster_is_maintained() throws IOException {
+    installAndConfigure();
+    hosts.forEach(host -> host.sh(commands("run-in-production", "5. Start the agents").get(0)));
+    verifyCluster(current);
+    createToken();
+    requireTokens(settings("use-tokens", "Require tokens").get(0));
+    LookupLoad load = finishSetup();
+
+    rotateHttpToken(load);
+    maintain(load);
+    verifyAlerts();
+  }
+
+  @Test
+  void no_lookup_fails_while_a_cluster_beside_consul_is_maintained() throws IOException {
+    installAndConfigure();
+    ConsulInstallation consul = new ConsulInstallation(server, SERVER_ADDRESS);
+    for (InitSystem host : hosts) {
+      consul.startAgent(host);
+    }
+    hosts.forEach(host -> replaceConsulAgent(consul, host));
+    verifyCluster(current);
+    createToken();
+    first.write("/srv/web.token", consul.createToken("web"));
+    requireTokens(String.join("", settings("use-tokens", "Require tokens")));
+    LookupLoad load = finishSetup();
+
+    rotateConsulTokens(consul, load);
+    maintain(load);
+    assertThat(consul.nodesOf("web"))
+        .containsExactly("paceline-web-1", "paceline-web-2", "paceline-web-3");
+    verifyAlerts();
+
+    first.sh(commands("replace-consul-agents", "Roll a host back").get(0));
+    eventually(
+        () ->
+            assertThat(consul.nodesOf("db"))
+                .containsExactly("paceline-web-2", "paceline-web-3", "web-1"));
+  }
+
+  // Setting the hosts up.
+
+  private void installAndConfigure() throws IOException {
+    for (InitSystem host : hosts) {
+      String heading = isDebian(host) ? "Install the Debian package" : "Install the tarball";
+      current.runWith(host, commands("install", heading).get(1));
+      host.write(
+          "/etc/paceline/services/db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}");
+    }
+    List<String> key = commands("run-in-production", "2. Create the gossip key");
+    first.sh(key.get(0));
+    distribute(KEYRING);
+    for (InitSystem host : hosts) {
+      host.sh(key.get(1));
+      host.write(CONFIG, settings("run-in-production", "4. Write the configuration").get(0));
+      host.sh(commands("run-in-production", "4. Write the configuration").get(0));
+    }
+  }
+
+  private static void replaceConsulAgent(ConsulInstallation consul, InitSystem host) {
+    String heading = "Replace the agent of one host";
+    List<String> steps = commands("replace-consul-agents", heading);
+    List<String> records = guide("replace-consul-agents").blocks(heading, "text");
+    host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
+    host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
+    settings("replace-consul-agents", heading).forEach(lines -> configure(host, lines));
+    host.sh(steps.get(0));
+    eventually(() -> host.sh(steps.get(1)));
+    steps.get(2).lines().forEach(dig -> awaitOwnRecords(host, dig, records.get(0)));
+    consul.asOperator(host, steps.get(3));
+    awaitOwnRecords(host, steps.get(4), records.get(1));
+  }
+
+  private static void awaitOwnRecords(InitSystem host, String dig, String shown) {
+    List<String> expected = shown.replace("web-1", host.name()).lines().toList();
+    eventually(
+        () ->
+            assertThat(host.sh(dig).lines().filter(line -> line.contains(host.name())))
+                .containsExactlyInAnyOrderElementsOf(expected));
+  }
+
+  private void verifyCluster(HostPackages installed) {
+    List<String> steps = commands("run-in-production", "6. Verify the cluster");
+    hosts.forEach(host -> eventually(() -> host.sh(steps.get(1))));
+    String members =
+        guide("run-in-production")
+            .block("6. Verify the cluster", "text")
+            .replaceAll("alive +\\S+", "alive " + installed.version());
+    eventually(() -> assertThat(first.sh(steps.get(0))).isEqualToIgnoringWhitespace(members));
+  }
+
+  private void createToken() {
+    first.sh("umask 077\n" + commands("use-tokens", "Require tokens").get(0));
+  }
+
+  private void requireTokens(String lines) throws IOException {
+    List<String> steps = commands("use-tokens", "Require tokens");
+    distribute(TOKENS);
+    distribute("/srv/web.token");
+    for (InitSystem host : hosts) {
+      configure(host, lines);
+      host.sh(steps.get(1));
+    }
+    assertThat(first.sh(steps.get(2))).contains("db");
+    assertThat(first.run("sh", "-c", steps.get(3)).err()).contains("(403)", "token-test");
+    for (String path : List.of("leave", "service/deregister/db")) {
+      assertThat(server.sh("curl -si -X PUT http://10.0.0.1:8500/v1/agent/" + path))
+          .as("a request without a token")
+          .startsWith("HTTP/1.1 403");
+    }
+  }
+
+  /** Adds HTTPS, the forwarder and monitoring, with one restart of each agent. */
+  private LookupLoad finishSetup() throws IOException {
+    String monitor = "Let Prometheus collect the metrics";
+    String secondAgent = "Keep resolving names while an agent restarts";
+    for (InitSystem host : hosts.subList(0, 2)) {
+      configure(host, settings("forward-dns", secondAgent).get(0));
+    }
+    for (InitSystem host : hosts) {
+      host.copy(ca.file(), "/srv/ca.pem");
+      issueCertificate(host);
+      configure(host, settings("use-tokens", "Encrypt the connection").get(0));
+      configure(host, settings("monitor", monitor).get(0));
+      host.sh(commands("monitor", monitor).get(0));
+      startForwarder(host, guide("forward-dns").block(secondAgent, "text"));
+    }
+    assertThat(hosts.get(1).sh(commands("use-tokens", "Encrypt the connection").get(0)))
+        .contains("web-3");
+
+    server.copy(Path.of("../deploy/monitoring/alerts.yaml"), "/srv/deploy/monitoring/alerts.yaml");
+    server.sh(commands("monitor", "Add the alerts").get(0));
+    server.write(
+        "/etc/prometheus/prometheus.yml",
+        "global: {scrape_interval: 3s, evaluation_interval: 3s}\n"
+            + settings("monitor", monitor).get(1)
+            + settings("monitor", "Add the alerts").get(0));
+    LookupLoad load = new LookupLoad(hosts, addresses(hosts.stream()));
+    server.sh("install -d -o prometheus /var/lib/prometheus; systemctl start prometheus");
+    eventually(
+        () ->
+            assertThat(server.sh(commands("monitor", monitor).get(1)).lines())
+                .filteredOn(line -> line.contains("=> 1 "))
+                .hasSameSizeAs(hosts));
+    return load;
+  }
+
+  private static void startForwarder(InitSystem host, String corefile) throws IOException {
+    host.copy(RealProgram.COREDNS.path(), "/usr/local/bin/coredns");
+    host.write("/etc/Corefile", corefile);
+    host.startUnit(
+        "forwarder",
+        """
+        [Service]
+        ExecStart=coredns -conf /etc/Corefile
+        ExecStartPost=sh -c 'until ss -Hlun sport = 53 | grep -q .; do sleep 0.2; done'
+        """);
+  }
+
+  private void issueCertificate(InitSystem host) throws IOException {
+    Instant end = Instant.now().plus(Duration.ofDays(90));
+    TestCa.Issued files =
+        ca.issue(
+            host.name(), certificate -> certificate.addSanIpAddress(address(host)).notAfter(end));
+    host.copy(files.certificate(), "/srv/http.pem");
+    host.copy(files.key(), "/srv/http.key");
+    host.sh("cp http.pem /etc/paceline; install -o paceline -m 600 http.key /etc/paceline");
+  }
+
+  // Maintenance under load.
+
+  private void maintain(LookupLoad load) throws IOException {
+    rotateGossipKey(load);
+    renewCertificates(load);
+    replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
+    replaceVersion(load, current, commands("upgrade", "Go back to the previous version"));
+    for (InitSystem host : hosts) {
+      host.reboot();
+      String others = addresses(hosts.stream().filter(other -> !other.equals(host)));
+      load.verify(
+          "reboot of " + host.name(),
+          line -> line.isExplainedByRestartOf(host) || line.hasExactly(others));
+    }
+    verifyCluster(current);
+    load.verify("the time after the reboots");
+    for (InitSystem host : hosts) {
+      assertThat(host.sh("journalctl -u paceline"))
+          .contains("left the cluster")
+          .doesNotContain("member-failed", "[ERROR]", "Failed with result");
+    }
+  }
+
+  private void rotateHttpToken(LookupLoad load) throws IOException {
+    first.sh(commands("rotate-keys", "Rotate an HTTP token").get(0));
+    distribute(TOKENS);
+    distribute("/srv/web-2.token");
+    for (InitSystem host : hosts) {
+      host.sh("systemctl reload paceline; cp web.token old.token; mv web-2.token web.token");
+    }
+    load.verify("new HTTP token");
+    hosts.forEach(host -> host.sh("sed -i '0,/^web /{//d}' " + TOKENS));
+    eventually(
+        () ->
+            assertThat(first.run("paceline", "services", "--http-token-file", "old.token").err())
+                .contains("(403)"));
+    load.verify("revocation of the old HTTP token");
+  }
+
+  private void rotateConsulTokens(ConsulInstallation consul, LookupLoad load) {
+    for (InitSystem host : hosts) {
+      String old = host.sh("cat /etc/paceline/consul.token");
+      host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
+      host.sh("systemctl reload paceline");
+      consul.deleteToken(old);
+    }
+    load.verify("rotation of the Consul tokens");
+  }
+
+  private void rotateGossipKey(LookupLoad load) throws IOException {
+    List<String> steps = commands("rotate-keys", "Rotate the gossip key");
+    String oldKeys = first.sh(steps.get(4));
+    steps.subList(0, 4).forEach(first::sh);
+    assertThat(first.sh(steps.get(4))).hasLineCount(2).contains("3 of 3").isNotEqualTo(oldKeys);
+    distribute("/srv/new.json");
+    hosts.forEach(host -> host.sh(steps.get(5)));
+    load.verify("rotation of the gossip key");
+  }
+
+  private void renewCertificates(LookupLoad load) throws IOException {
+    for (InitSystem host : hosts) {
+      issueCertificate(host);
+      eventually(
+          () -> assertThat(host.sh("journalctl -u paceline")).contains("reloaded TLS files"));
+      host.sh("systemctl reload paceline");
+    }
+    load.verify("renewal of the certificates");
+  }
+
+  /** The first of the commands is for the Debian package, and the second for the tarball. */
+  private void replaceVersion(LookupLoad load, HostPackages packages, List<String> commands)
+      throws IOException {
+    for (InitSystem host : hosts) {
+      packages.runWith(host, commands.get(isDebian(host) ? 0 : 1));
+      eventually(
+          () ->
+              assertThat(host.sh(commands("upgrade", "Upgrade each agent").get(2)))
+                  .contains("version " + packages.version() + "\n"));
+      load.verify(
+          host.name() + " to " + packages.version(), line -> line.isExplainedByRestartOf(host));
+    }
+  }
+
+  /** An alert is pending before it fires, so the test need not wait for minutes. */
+  private void verifyAlerts() {
+    assertThat(query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isBlank();
+    String serviceDown = "count_over_time(ALERTS{alertname=\"PacelineServiceDown\"}[1h])";
+    assertThat(query(serviceDown)).isBlank();
+
+    hosts.forEach(host -> host.sh("systemctl kill --signal=KILL web"));
+    eventually(() -> assertThat(query(serviceDown)).contains("service=\"web\"").hasLineCount(1));
+    eventually(
+        () ->
+            assertThat(first.sh("paceline why web"))
+                .contains("web has no healthy instance", "Connection refused"));
+  }
+
+  private String query(String expression) {
+    return server.sh("promtool query instant http://localhost:9090 '" + expression + "'");
+  }
+
+  // The guides and the hosts.
+
+  private static MarkdownPage guide(String name) {
+    return MarkdownPage.read("docs/how-to/" + name + ".md");
+  }
+
+  private static List<String> commands(String guide, String heading) {
+    return guide(guide).blocks(heading, "sh");
+  }
+
+  private static List<String> settings(String guide, String heading) {
+    return guide(guide).blocks(heading, "yaml");
+  }
+
+  private static void configure(InitSystem host, String lines) {
+    host.write(CONFIG, host.sh("cat " + CONFIG) + lines);
+  }
+
+  /** Copies a file of the first host to the others, where it replaces the old one atomically. */
+  private void distribute(String path) throws IOException {
+    for (InitSystem host : hosts.subList(1, hosts.size())) {
+      host.copy(first.file(path), path + ".part");
+      host.sh("mv " + path + ".part " + path);
+    }
+  }
+
+  private static boolean isDebian(InitSystem host) {
+    return host.name().equals("web-3");
+  }
+
+  private static String address(InitSystem host) {
+    return host.name().replace("web-", "10.0.0.");
+  }
+
+  private static String addresses(Stream<InitSystem> hosts) {
+    return hosts.map(ProductionHostsIT::address).collect(Collectors.joining(","));
+  }
+
+  /** Most attempts start a process, so they are a second apart. */
+  private static void eventually(ThrowingRunnable assertion) {
+    await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(1)).untilAsserted(assertion);
+  }
+}
