@@ -56,6 +56,7 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.kubernetes,
       io.paceline.sidecar,
+      io.paceline.spring,
       io.paceline.simulator,
       io.paceline.testkit;
   exports io.paceline.catalog.source to
@@ -82,6 +83,7 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.probes,
       io.paceline.sidecar,
+      io.paceline.spring,
       io.paceline.testkit;
   exports io.paceline.files to
       io.paceline.kubernetes,
@@ -117,5 +119,6 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.spring;
 }

@@ -1,6 +1,5 @@
 package io.paceline.spring;
 
-import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
@@ -41,18 +40,18 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
       List<ChooserCustomizer> customizers,
       ReactorServiceInstanceLoadBalancer fallback) {
     this.service = service;
-    this.source = lifecycle.derived(paceline -> source(paceline, service, rules, customizers));
+    this.source = lifecycle.derived(paceline -> source(lifecycle, service, rules, customizers));
     this.fallback = fallback;
   }
 
   private static Source source(
-      Paceline paceline,
+      PacelineLifecycle lifecycle,
       String service,
       DiscoveryRules rules,
       List<ChooserCustomizer> customizers) {
-    ServiceChooser.Builder builder = rules.restrict(paceline.chooser(service));
+    ServiceChooser.Builder builder = rules.restrict(lifecycle.chooser(service));
     customizers.forEach(customizer -> customizer.customize(service, builder));
-    return new Source(paceline.catalog(), builder.build());
+    return new Source(lifecycle.catalog(), builder.build());
   }
 
   @Override

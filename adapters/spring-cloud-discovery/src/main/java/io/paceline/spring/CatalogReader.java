@@ -5,6 +5,8 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
@@ -33,7 +35,7 @@ final class CatalogReader {
 
   /** A reader for each run of the node. */
   static Supplier<CatalogReader> of(PacelineLifecycle lifecycle, DiscoveryRules rules) {
-    return lifecycle.derived(paceline -> new CatalogReader(paceline.catalog(), rules));
+    return lifecycle.derived(paceline -> new CatalogReader(lifecycle.catalog(), rules));
   }
 
   /**
@@ -41,11 +43,11 @@ final class CatalogReader {
    * ServiceUnknownException} if the catalog does not know it, and no earlier instances are kept.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    CompletableFuture<Void> loaded = catalog.load(service);
-    Selection known = choosers.selection(service);
-    return known.isEmpty()
-        ? loaded.thenApply(done -> instances(service, choosers.selection(service)))
-        : CompletableFuture.completedFuture(instances(service, known));
+    // The local answer is always awaited, because another registry may add instances to it.
+    Scope awaited = choosers.selection(service).isEmpty() ? Scope.EVERYWHERE : Scope.LOCAL;
+    return CatalogFront.of(catalog)
+        .load(service, awaited)
+        .thenApply(done -> instances(service, choosers.selection(service)));
   }
 
   private List<ServiceInstance> instances(String service, Selection selection) {

@@ -30,6 +30,9 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
         paceline.catalog().snapshot().services().stream()
             .filter(view -> !view.service().equals(CatalogReader.MEMBERS))
             .count());
+    if (!lifecycle.firstCatalog().isDone()) {
+      details.put("notReady", paceline.catalog().snapshot().sourceFreshness().reason());
+    }
     if (!paceline.hasGossip()) {
       return new NodeHealth<>(up, details);
     }

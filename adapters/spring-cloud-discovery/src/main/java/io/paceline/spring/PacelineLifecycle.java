@@ -1,15 +1,20 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -32,10 +37,13 @@ public final class PacelineLifecycle
         ApplicationListener<ContextClosedEvent> {
   private final ApplicationContext context;
   private final NodeFactory factory;
+  private final OtherRegistries others;
+  private final Supplier<ServiceCatalog> catalog;
 
   // Written under the lock.
   private volatile @Nullable Paceline current;
   private volatile boolean stopped;
+  private volatile CompletableFuture<Void> firstCatalog = new CompletableFuture<>();
 
   // Guarded by this.
   private boolean closing;
@@ -44,6 +52,8 @@ public final class PacelineLifecycle
   PacelineLifecycle(ApplicationContext context, NodeFactory factory) {
     this.context = context;
     this.factory = factory;
+    this.others = new OtherRegistries(context.getBeanProvider(DiscoveryClient.class));
+    this.catalog = derived(others::addTo);
   }
 
   /**
@@ -61,6 +71,26 @@ public final class PacelineLifecycle
       requireNotStopped();
       return open(); // a bean needs it before the first start
     }
+  }
+
+  /**
+   * Returns the catalog for Spring's lookups, which includes the application's other registries.
+   */
+  ServiceCatalog catalog() {
+    return catalog.get();
+  }
+
+  /** Like {@link Paceline#chooser}, on {@link #catalog()}. */
+  ServiceChooser.Builder chooser(String service) {
+    Paceline paceline = paceline();
+    return ServiceChooser.builder(catalog(), service)
+        .caller(paceline.name())
+        .roundTrips(paceline.hasGossip() ? paceline.node().roundTrips() : RoundTrips.UNKNOWN);
+  }
+
+  /** Completes when the latest node has received a catalog. It never fails. */
+  CompletableFuture<Void> firstCatalog() {
+    return firstCatalog;
   }
 
   /** Whether the properties name seeds, so that the node is expected to have peers. */
@@ -107,6 +137,9 @@ public final class PacelineLifecycle
       paceline = factory.prepare();
       restore(paceline);
       paceline.activate();
+      CompletableFuture<Void> received = new CompletableFuture<>();
+      paceline.catalog().ready().thenAccept(received::complete);
+      firstCatalog = received;
       current = paceline;
     }
     return paceline;
@@ -141,7 +174,10 @@ public final class PacelineLifecycle
 
   @Override
   public synchronized void onApplicationEvent(ContextClosedEvent event) {
-    closing |= event.getApplicationContext().equals(context); // not a child
+    if (event.getApplicationContext().equals(context)) { // not a child
+      closing = true;
+      others.stopReading();
+    }
   }
 
   @Override

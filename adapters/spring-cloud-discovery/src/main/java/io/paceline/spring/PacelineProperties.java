@@ -78,10 +78,10 @@ record PacelineProperties(
    * @param preferZone Whether to omit the instances of other zones while the zone in paceline.zone
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. The lowest comes
-   *     first.
+   *     first. Those of Eureka and Consul have 0.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,
       @DefaultValue("false") boolean preferZone,
-      @DefaultValue("0") int order) {}
+      @DefaultValue("-1") int order) {}
 }

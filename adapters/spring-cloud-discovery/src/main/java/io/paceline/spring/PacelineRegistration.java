@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.ServiceInstance;
 import java.net.URI;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -13,49 +13,57 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 /**
  * A catalog instance as a Spring Cloud registration. An application registers additional services
  * by passing one to {@link PacelineServiceRegistry}.
+ *
+ * <p>The application's own registration is a bean. Unless a port is configured, its port is 0 until
+ * the web server has started. Its metadata may be changed until it is registered.
  */
 public final class PacelineRegistration implements Registration {
-  private final ServiceInstance instance;
-  private final String host;
+  private final Supplier<ServiceInstance> instance;
+  private final Supplier<String> host;
+  private final Map<String, String> metadata;
 
-  private PacelineRegistration(ServiceInstance instance, String host) {
-    this.instance = requireNonNull(instance, "instance");
-    this.host = requireNonNull(host, "host");
+  PacelineRegistration(
+      Supplier<ServiceInstance> instance, Supplier<String> host, Map<String, String> metadata) {
+    this.instance = instance;
+    this.host = host;
+    this.metadata = metadata;
   }
 
   /** A registration of this instance, with the host that is reported to Spring. */
   public static PacelineRegistration of(ServiceInstance instance, String host) {
-    return new PacelineRegistration(instance, host);
+    requireNonNull(instance, "instance");
+    requireNonNull(host, "host");
+    return new PacelineRegistration(() -> instance, () -> host, instance.meta());
   }
 
   /** The instance to register; its node is set on registration. */
   public ServiceInstance instance() {
-    return instance;
+    return instance.get();
   }
 
   @Override
   public String getInstanceId() {
-    return instance.id();
+    return instance().id();
   }
 
   @Override
   public String getServiceId() {
-    return instance.service();
+    return instance().service();
   }
 
   @Override
   public String getHost() {
-    return host;
+    return host.get();
   }
 
   @Override
   public int getPort() {
-    return instance.port();
+    return instance().port();
   }
 
   @Override
   public boolean isSecure() {
-    return Boolean.parseBoolean(instance.meta().get(PacelineServiceInstance.SECURE));
+    return Boolean.parseBoolean(metadata.get(PacelineServiceInstance.SECURE));
   }
 
   @Override
@@ -65,23 +73,23 @@ public final class PacelineRegistration implements Registration {
 
   @Override
   public Map<String, String> getMetadata() {
-    return instance.meta();
+    return metadata;
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof PacelineRegistration that
-        && instance.equals(that.instance)
-        && host.equals(that.host);
+        && instance().equals(that.instance())
+        && getHost().equals(that.getHost());
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(instance, host);
+    return getInstanceId().hashCode();
   }
 
   @Override
   public String toString() {
-    return "PacelineRegistration[instance=%s, host=%s]".formatted(instance, host);
+    return "PacelineRegistration[%s]".formatted(instance());
   }
 }

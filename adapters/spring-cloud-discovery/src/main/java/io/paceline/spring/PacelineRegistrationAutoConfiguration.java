@@ -1,18 +1,34 @@
 package io.paceline.spring;
 
-import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationConfiguration;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
+import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
-/** Configures the service registry and the automatic registration of the application. */
+/**
+ * Configures the service registry and the automatic registration of the application.
+ *
+ * <p>Spring Cloud injects a single registry and a single registration. These beans are fallbacks,
+ * so that an application with Eureka or Consul starts, and its code gets the beans that it had.
+ */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
     before = {
@@ -22,13 +38,25 @@ import org.springframework.context.annotation.Import;
 @Import(AutoServiceRegistrationConfiguration.class)
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineRegistrationAutoConfiguration {
+  private static final String REGISTRATION = "pacelineRegistration";
+
   @Bean
+  @Fallback
   @ConditionalOnMissingBean
   PacelineServiceRegistry pacelineServiceRegistry(PacelineLifecycle lifecycle) {
     return new PacelineServiceRegistry(lifecycle);
   }
 
+  @Bean(REGISTRATION)
+  @Fallback
+  @ConditionalOnMissingBean(name = REGISTRATION)
+  PacelineRegistration pacelineRegistration(
+      PacelineLifecycle lifecycle, PacelineProperties properties, Environment environment) {
+    return new ApplicationInstance(properties, environment).asRegistration(lifecycle);
+  }
+
   @Bean
+  @Fallback
   @ConditionalOnMissingBean
   @ConditionalOnProperty(
       value = "spring.cloud.service-registry.auto-registration.enabled",
@@ -36,10 +64,50 @@ public class PacelineRegistrationAutoConfiguration {
   PacelineAutoServiceRegistration pacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
       ApplicationContext context,
-      PacelineLifecycle lifecycle,
-      PacelineProperties properties,
-      @Value("${spring.application.name:application}") String application) {
-    return new PacelineAutoServiceRegistration(
-        registry, context, lifecycle, properties, application);
+      @Qualifier(REGISTRATION) PacelineRegistration registration,
+      PacelineProperties properties) {
+    return new PacelineAutoServiceRegistration(registry, context, registration, properties);
+  }
+
+  @Bean
+  static BeanFactoryPostProcessor pacelineProcessMarker(ConfigurableEnvironment environment) {
+    return beans -> {
+      if (beans.getBeanNamesForType(ServiceRegistry.class, true, false).length > 1) {
+        ProcessMark.addTo(environment);
+      }
+    };
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+  static class ForActuator {
+    /**
+     * Spring's endpoint would take the application out of service in only one of two registries.
+     */
+    @Bean
+    static BeanPostProcessor pacelineRegistryEndpointReplacer(BeanFactory beans) {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+          return bean.getClass() == ServiceRegistryEndpoint.class ? endpoint(beans) : bean;
+        }
+      };
+    }
+
+    @SuppressWarnings("unchecked") // Spring's endpoint pairs the same two beans
+    private static ServiceRegistryEndpoint endpoint(BeanFactory beans) {
+      PacelineServiceRegistry own = beans.getBean(PacelineServiceRegistry.class);
+      Registration primary = beans.getBean(Registration.class);
+      ServiceRegistryEndpoint endpoint =
+          new ServiceRegistryEndpoint(
+              primary instanceof PacelineRegistration
+                  ? own
+                  : new BothRegistries(
+                      own,
+                      beans.getBean(REGISTRATION, PacelineRegistration.class),
+                      beans.getBean(ServiceRegistry.class)));
+      endpoint.setRegistration(primary);
+      return endpoint;
+    }
   }
 }

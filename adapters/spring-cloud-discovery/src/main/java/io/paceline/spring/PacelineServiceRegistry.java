@@ -19,6 +19,9 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   static final String UP = "UP";
   static final String UNKNOWN = "UNKNOWN";
 
+  /** Scripts for Eureka put an instance back into service with this status. */
+  private static final String CANCEL_OVERRIDE = "CANCEL_OVERRIDE";
+
   private static final String CHECK = "spring:status";
 
   private final PacelineLifecycle lifecycle;
@@ -76,7 +79,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   private static ServiceInstance withStatus(ServiceInstance instance, String status) {
     List<CheckReport> checks = new ArrayList<>(instance.checks());
     checks.removeIf(check -> check.id().equals(CHECK));
-    if (!status.equalsIgnoreCase(UP)) {
+    if (!status.equalsIgnoreCase(UP) && !status.equalsIgnoreCase(CANCEL_OVERRIDE)) {
       checks.add(
           CheckReport.builder(CHECK, HealthStatus.CRITICAL)
               .name("status")

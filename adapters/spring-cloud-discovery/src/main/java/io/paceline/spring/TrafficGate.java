@@ -9,8 +9,10 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.SharedThreads;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -73,6 +75,10 @@ final class TrafficGate
   @Override
   public void start() {
     running = true;
+    CompletableFuture<Void> firstCatalog = lifecycle.firstCatalog();
+    if (!firstCatalog.isDone()) { // it changes the readiness without an event
+      firstCatalog.thenRunAsync(this::reconcile, SharedThreads.EXECUTOR);
+    }
     reconcile();
   }
 

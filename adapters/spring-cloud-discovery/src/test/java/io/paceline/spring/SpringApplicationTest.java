@@ -171,8 +171,7 @@ class SpringApplicationTest {
   void an_application_that_is_out_of_service_is_hidden_until_it_is_up_again() {
     ConfigurableApplicationContext orders = start("orders");
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
-    PacelineRegistration registration =
-        orders.getBean(PacelineAutoServiceRegistration.class).registration();
+    PacelineRegistration registration = orders.getBean(PacelineRegistration.class);
     awaitInstances(orders, "orders", 1);
 
     registry.setStatus(registration, "OUT_OF_SERVICE");

@@ -1,0 +1,44 @@
+package io.paceline.spring;
+
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+
+/**
+ * Applies each change of the application's registration in another registry to Paceline's too.
+ * Paceline's comes first, because it needs no server that could be down.
+ */
+record BothRegistries(
+    PacelineServiceRegistry paceline,
+    PacelineRegistration application,
+    ServiceRegistry<Registration> other)
+    implements ServiceRegistry<Registration> {
+
+  @Override
+  public void register(Registration registration) {
+    paceline.register(application);
+    other.register(registration);
+  }
+
+  @Override
+  public void deregister(Registration registration) {
+    paceline.deregister(application);
+    other.deregister(registration);
+  }
+
+  @Override
+  public void setStatus(Registration registration, String status) {
+    paceline.setStatus(application, status);
+    other.setStatus(registration, status);
+  }
+
+  /** Returns the other registry's status, whose format the existing scripts expect. */
+  @Override
+  @SuppressWarnings("TypeParameterUnusedInFormals") // Spring's signature
+  public <T> T getStatus(Registration registration) {
+    return other.getStatus(registration);
+  }
+
+  /** Does nothing: both registries belong to the application's context. */
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,82 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the other discovery clients list for one service, and its union with the catalog's view.
+ *
+ * <p>For an instance that is in both, the catalog decides, because it learns of a drain or a crash
+ * much sooner. So a process that the catalog has shown does not return through the other registry
+ * after it has left. A process that could never join is still called. Thread-safe.
+ */
+final class ForeignListing {
+  private record Union(ServiceView own, ServiceView result) {}
+
+  private final List<ForeignInstance> listed;
+
+  /** The marks of the processes that the catalog has shown. Guarded by this. */
+  private final Set<String> joined = new HashSet<>();
+
+  private volatile @Nullable Union last;
+
+  ForeignListing(List<ForeignInstance> listed) {
+    this.listed = listed;
+  }
+
+  /** Returns the listing that follows this one; this one if the instances are the same. */
+  synchronized ForeignListing with(List<ForeignInstance> instances) {
+    if (Set.copyOf(instances).equals(Set.copyOf(listed))) { // Eureka shuffles them
+      return this;
+    }
+    ForeignListing next = new ForeignListing(instances);
+    next.joined.addAll(joined);
+    return next;
+  }
+
+  boolean isEmpty() {
+    return listed.isEmpty();
+  }
+
+  /** Returns the instances of both, each once. The result is the same object for the same view. */
+  @SuppressWarnings("ReferenceEquality") // only an empty view is replaced without a change
+  ServiceView addTo(ServiceView own) {
+    Union union = last;
+    if (union == null || !(union.own == own || (own.isEmpty() && union.own.equals(own)))) {
+      union = new Union(own, merge(own));
+      last = union;
+    }
+    return union.result;
+  }
+
+  private synchronized ServiceView merge(ServiceView own) {
+    joined.retainAll(Set.copyOf(listed.stream().map(one -> mark(one.entry())).toList()));
+    Set<String> endpoints = new HashSet<>();
+    for (ServiceEntry entry : own.entries()) {
+      endpoints.add(ForeignInstance.endpoint(entry.address(), entry.port()));
+      if (!mark(entry).isEmpty()) {
+        joined.add(mark(entry));
+      }
+    }
+    List<ServiceEntry> all = new ArrayList<>(own.entries());
+    for (ForeignInstance other : listed) {
+      if (!joined.contains(mark(other.entry()))
+          && Collections.disjoint(endpoints, other.endpoints())) {
+        all.add(other.entry());
+        endpoints.addAll(other.endpoints());
+      }
+    }
+    all.sort(ServiceView.ORDER);
+    return ServiceView.of(own.service(), all, own.freshness());
+  }
+
+  private static String mark(ServiceEntry entry) {
+    return entry.instance().meta().getOrDefault(ProcessMark.KEY, "");
+  }
+}

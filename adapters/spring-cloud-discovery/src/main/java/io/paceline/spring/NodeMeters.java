@@ -1,0 +1,54 @@
+package io.paceline.spring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.paceline.Paceline;
+import io.paceline.gossip.GossipMeters;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Keeps the meters of the running node in the application's registry. A {@code MeterBinder} would
+ * be bound only once, but each start of the context creates a new node.
+ */
+final class NodeMeters implements SmartLifecycle {
+  private final PacelineLifecycle lifecycle;
+  private final ObjectProvider<MeterRegistry> registries;
+
+  private volatile @Nullable String boundNode;
+
+  NodeMeters(PacelineLifecycle lifecycle, ObjectProvider<MeterRegistry> registries) {
+    this.lifecycle = lifecycle;
+    this.registries = registries;
+  }
+
+  @Override
+  public void start() {
+    Paceline paceline = lifecycle.paceline();
+    if (paceline.hasGossip()) {
+      registries.ifUnique(new GossipMeters(paceline.node())::bindTo);
+      boundNode = paceline.name();
+    }
+  }
+
+  @Override
+  public void stop() {
+    String node = boundNode;
+    boundNode = null;
+    if (node != null) {
+      registries.ifUnique(registry -> removeMeters(registry, node));
+    }
+  }
+
+  private static void removeMeters(MeterRegistry registry, String node) {
+    registry.getMeters().stream()
+        .filter(meter -> meter.getId().getName().startsWith("paceline."))
+        .filter(meter -> node.equals(meter.getId().getTag("node")))
+        .forEach(registry::remove);
+  }
+
+  @Override
+  public boolean isRunning() {
+    return boundNode != null;
+  }
+}

@@ -1,0 +1,51 @@
+package io.paceline.spring;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
+import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
+
+/** The registries that the application uses beside Paceline, such as Eureka. Thread-safe. */
+final class OtherRegistries {
+  private final ObjectProvider<DiscoveryClient> clients;
+
+  private volatile @Nullable UnionSource union;
+
+  OtherRegistries(ObjectProvider<DiscoveryClient> clients) {
+    this.clients = clients;
+  }
+
+  /** Returns the node's catalog with their instances added. It is closed with the node. */
+  ServiceCatalog addTo(Paceline paceline) {
+    List<DiscoveryClient> others =
+        clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
+    if (others.isEmpty()) {
+      return paceline.catalog();
+    }
+    CatalogFront own = CatalogFront.of(paceline.catalog());
+    UnionSource source =
+        new UnionSource(own.source(), others, paceline.datacenter(), UnionSource.POLL_INTERVAL);
+    union = source;
+    return own.withSource(source);
+  }
+
+  /** A read would create Eureka's client again after a closing context has destroyed it. */
+  void stopReading() {
+    UnionSource source = union;
+    if (source != null) {
+      source.close();
+    }
+  }
+
+  /** Every application has the simple client. Its fixed addresses remain a last resort. */
+  private static boolean isOtherRegistry(DiscoveryClient client) {
+    return !(client instanceof PacelineDiscoveryClient
+        || client instanceof CompositeDiscoveryClient
+        || client instanceof SimpleDiscoveryClient);
+  }
+}

@@ -1,0 +1,37 @@
+package io.paceline.spring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the node to the application's readiness and to its meters. */
+@AutoConfiguration(
+    after = PacelineAutoConfiguration.class,
+    before = ApplicationAvailabilityAutoConfiguration.class)
+@ConditionalOnBean(PacelineLifecycle.class)
+public class PacelineMonitoringAutoConfiguration {
+  /** It has the name of the default bean that it replaces. */
+  @Bean
+  @ConditionalOnMissingBean(ApplicationAvailability.class)
+  ApplicationAvailabilityBean applicationAvailability(PacelineLifecycle lifecycle) {
+    return new JoinedAvailability(lifecycle);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+  static class ForMicrometer {
+    @Bean
+    NodeMeters pacelineNodeMeters(
+        PacelineLifecycle lifecycle, ObjectProvider<MeterRegistry> registries) {
+      return new NodeMeters(lifecycle, registries);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.validation.Names;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A snapshot whose lookups include the instances of other registries. Its lists are the catalog's
+ * own, because Spring's composite client already joins the names of services.
+ *
+ * @param listings by the service's name in lower case
+ * @param changes how often the listings have changed
+ */
+record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, long changes)
+    implements CatalogSnapshot {
+
+  @Override
+  public ServiceView service(String name) {
+    ForeignListing listing = listings.get(Names.lowerCase(name));
+    return listing == null ? own.service(name) : listing.addTo(own.service(name));
+  }
+
+  @Override
+  public long version() {
+    return own.version() + changes;
+  }
+
+  @Override
+  public Freshness freshness() {
+    return own.freshness();
+  }
+
+  @Override
+  public Freshness sourceFreshness() {
+    return own.sourceFreshness();
+  }
+
+  @Override
+  public Collection<ServiceView> services() {
+    return own.services();
+  }
+
+  @Override
+  public Optional<NodeEntry> node(String name) {
+    return own.node(name);
+  }
+
+  @Override
+  public Collection<NodeEntry> nodes() {
+    return own.nodes();
+  }
+}

@@ -1,0 +1,212 @@
+package io.paceline.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ExpectedAnswer;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.catalog.source.SourceListener;
+import io.paceline.concurrent.LoggingScheduler;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.validation.Names;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+
+/**
+ * A catalog source with the instances of the application's other discovery clients added, such as
+ * Eureka's. So one chooser balances, ejects and retries across both registries.
+ *
+ * <p>Those clients may block, so one thread polls them for the services in use. If a read fails,
+ * the last instances are kept. Thread-safe.
+ */
+final class UnionSource implements CatalogSource {
+  private static final Logger LOG = LoggerFactory.getLogger(UnionSource.class);
+
+  /** Eureka's client answers from memory, but Consul's sends a request for each read. */
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+  /** The clients of a gateway choose the names, so names without instances expire sooner. */
+  static final int SERVICES_MAX = 1_024;
+
+  private static final Duration IDLE_MAX = Duration.ofHours(1);
+  private static final Duration IDLE_MAX_IF_EMPTY = Duration.ofSeconds(30);
+
+  private final CatalogSource own;
+  private final List<DiscoveryClient> clients;
+  private final String datacenter;
+  private final Duration interval;
+
+  private final LoggingScheduler poller =
+      new LoggingScheduler(new OwnedThreads("paceline-registries"));
+  private final Map<String, Poll> polls = new ConcurrentHashMap<>();
+  private final MemorySource listeners = new MemorySource();
+  private final AtomicReference<UnionSnapshot> latest;
+
+  UnionSource(
+      CatalogSource own, List<DiscoveryClient> clients, String datacenter, Duration interval) {
+    this.own = own;
+    this.clients = clients;
+    this.datacenter = datacenter;
+    this.interval = interval;
+    this.latest = new AtomicReference<>(new UnionSnapshot(own.snapshot(), Map.of(), 0));
+    poller.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when it changes
+  public UnionSnapshot snapshot() {
+    UnionSnapshot last = requireNonNull(latest.get());
+    return last.own() == own.snapshot()
+        ? last
+        : latest.updateAndGet(it -> new UnionSnapshot(own.snapshot(), it.listings(), it.changes()));
+  }
+
+  @Override
+  public Subscription subscribe(SourceListener listener) {
+    return own.subscribe(listener).and(listeners.subscribe(listener));
+  }
+
+  @Override
+  public boolean request(String service) {
+    boolean isPending = own.request(service);
+    Poll poll = polls.get(Names.lowerCase(service));
+    if (poll == null) {
+      if (polls.size() >= SERVICES_MAX || poller.isShutdown() || !Names.isValid(service)) {
+        return isPending;
+      }
+      poll = polls.computeIfAbsent(Names.lowerCase(service), key -> startPoll(service));
+    }
+    poll.usedNanos = System.nanoTime();
+    return isPending || poll.firstAnswer.isPending();
+  }
+
+  private Poll startPoll(String service) {
+    Poll poll = new Poll(service);
+    poller.execute(poll);
+    return poll;
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    return own.retain(service);
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    return own.caughtUp();
+  }
+
+  @Override
+  public Failover.Permission failover(String service) {
+    return own.failover(service);
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    own.requestProbe(entry);
+  }
+
+  /** Stops polling. The snapshots keep the last listings, and still follow the catalog. */
+  @Override
+  public void close() {
+    poller.shutdownNow();
+  }
+
+  /** Only the poller's thread changes the listings. */
+  private void change(Consumer<Map<String, ForeignListing>> change) {
+    Map<String, ForeignListing> listings = new HashMap<>(snapshot().listings());
+    change.accept(listings);
+    latest.updateAndGet(it -> new UnionSnapshot(it.own(), listings, it.changes() + 1));
+  }
+
+  /** Reads one service repeatedly, until it is idle. */
+  private final class Poll implements Runnable {
+    final ExpectedAnswer firstAnswer = new ExpectedAnswer();
+    volatile long usedNanos = System.nanoTime();
+
+    private final String service;
+    private final String key;
+    private ForeignListing listing = new ForeignListing(List.of());
+    private boolean isFailing;
+
+    Poll(String service) {
+      this.service = service;
+      this.key = Names.lowerCase(service);
+    }
+
+    @Override
+    public void run() {
+      Duration idleMax = listing.isEmpty() ? IDLE_MAX_IF_EMPTY : IDLE_MAX;
+      if (System.nanoTime() - usedNanos > idleMax.toNanos()) {
+        polls.remove(key);
+        change(listings -> listings.remove(key));
+        return;
+      }
+      try {
+        publish(listing.with(read()));
+        isFailing = false;
+      } catch (RuntimeException e) {
+        onFailure(e);
+      } finally {
+        firstAnswer.settle();
+        listeners.notifyListeners();
+        poller.schedule(this, interval.toNanos(), TimeUnit.NANOSECONDS);
+      }
+    }
+
+    private List<ForeignInstance> read() {
+      List<ForeignInstance> instances = new ArrayList<>();
+      for (DiscoveryClient client : clients) {
+        for (ServiceInstance listed : client.getInstances(service)) {
+          try {
+            instances.add(ForeignInstance.of(service, listed, datacenter));
+          } catch (IllegalArgumentException e) {
+            LOG.debug("ignoring an invalid instance of {}: {}", service, e.getMessage());
+          }
+        }
+      }
+      return instances;
+    }
+
+    private void publish(ForeignListing next) {
+      next.addTo(own.snapshot().service(service)); // notes the joined processes even without calls
+      if (!next.equals(listing)) {
+        listing = next;
+        change(listings -> listings.put(key, next));
+      }
+    }
+
+    private void onFailure(RuntimeException e) {
+      if (!isFailing && !poller.isShutdown()) {
+        LOG.warn(
+            "could not read {} from another registry; keeping its last instances: {}",
+            service,
+            e.toString());
+      }
+      isFailing = true;
+    }
+  }
+}

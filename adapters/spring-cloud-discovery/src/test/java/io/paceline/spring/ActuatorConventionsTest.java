@@ -1,0 +1,110 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paceline.Paceline;
+import io.paceline.testing.Ports;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.MediaType;
+import org.springframework.web.client.RestClient;
+
+/** What probes, deployment scripts and dashboards expect of a Spring application. */
+@Timeout(180)
+class ActuatorConventionsTest {
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Orders {
+    Orders(Registration registration) {
+      registration.getMetadata().put("build", "7");
+    }
+
+    @Bean
+    static MeterRegistry meters() {
+      return new SimpleMeterRegistry();
+    }
+  }
+
+  @Test
+  void is_ready_once_it_has_joined_and_stays_ready_without_peers() throws Exception {
+    String seedAddress = "127.0.0.1:" + Ports.free();
+    try (var context = start("paceline.join=" + seedAddress)) {
+      ApplicationHealth health = context.getBean(ApplicationHealth.class);
+      assertThat(health.status("readiness")).isEqualTo("OUT_OF_SERVICE");
+      assertThat(health.status("liveness")).isEqualTo("UP");
+
+      try (Paceline seed = Paceline.builder().bind(seedAddress).start()) {
+        seed.service("orders").await(Duration.ofMinutes(1));
+        assertThat(health.status("readiness")).isEqualTo("UP");
+        seed.abort();
+      }
+      await().until(() -> "UNKNOWN".equals(health.status("paceline")));
+      assertThat(health.status("readiness")).isEqualTo("UP");
+    }
+  }
+
+  @Test
+  void the_registration_its_endpoint_and_the_meters_follow_a_restart() {
+    try (var context = start()) {
+      Registration registration = context.getBean(Registration.class);
+      DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+      assertMetersAreOfTheRunningNode(context);
+      context.stop();
+      context.start();
+      assertMetersAreOfTheRunningNode(context);
+      assertThat(discovery.getInstances("orders").get(0).getMetadata()).containsEntry("build", "7");
+
+      RestClient endpoint = RestClient.create(registration.getUri() + "/actuator/serviceregistry");
+      for (String inService : List.of("UP", "CANCEL_OVERRIDE")) {
+        setStatus(endpoint, "OUT_OF_SERVICE");
+        assertThat(endpoint.get().retrieve().body(String.class)).isEqualTo("OUT_OF_SERVICE");
+        await().until(() -> discovery.getInstances("orders").isEmpty());
+        setStatus(endpoint, inService);
+        await().until(() -> discovery.getInstances("orders").size() == 1);
+      }
+    }
+  }
+
+  private static void assertMetersAreOfTheRunningNode(ApplicationContext context) {
+    assertThat(context.getBean(MeterRegistry.class).getMeters())
+        .filteredOn(meter -> meter.getId().getName().startsWith("paceline."))
+        .extracting(meter -> meter.getId().getTag("node"))
+        .containsOnly(context.getBean(PacelineLifecycle.class).paceline().name());
+  }
+
+  private static void setStatus(RestClient endpoint, String status) {
+    endpoint
+        .post()
+        .contentType(MediaType.APPLICATION_JSON)
+        .body("{\"status\":\"" + status + "\"}")
+        .retrieve()
+        .toBodilessEntity();
+  }
+
+  private static ConfigurableApplicationContext start(String... properties) {
+    return new SpringApplicationBuilder(Orders.class)
+        .properties(
+            "spring.application.name=orders",
+            "spring.main.banner-mode=off",
+            "server.port=0",
+            "management.endpoint.health.probes.enabled=true",
+            "management.endpoints.web.exposure.include=health,serviceregistry",
+            "paceline.profile=local",
+            "paceline.bind=127.0.0.1:0")
+        .properties(properties)
+        .run();
+  }
+}
