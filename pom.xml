@@ -44,6 +44,7 @@
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-http-client</module>
     <module>adapters/okhttp-interceptor</module>
+    <module>adapters/quarkus-stork</module>
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
     <module>testkit</module>
@@ -57,6 +58,7 @@
     <module>tools/simulator</module>
     <module>tools/faults</module>
     <module>tools/kubernetes</module>
+    <module>tools/applications</module>
     <module>tools/architecture</module>
   </modules>
 
@@ -87,6 +89,7 @@
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
+    <quarkus.version>3.33.2</quarkus.version>
     <failOnWarnings>false</failOnWarnings>
     <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profiles "interop" and "extended" select the others. -->
     <paceline.suite>portable</paceline.suite>
@@ -654,7 +657,7 @@
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
-                io/paceline/spring/**,io/paceline/testkit/**
+                io/paceline/quarkus/**,io/paceline/spring/**,io/paceline/testkit/**
               </includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>

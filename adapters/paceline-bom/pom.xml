@@ -115,6 +115,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>quarkus-stork</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>spring-cloud-discovery</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -87,6 +87,19 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>quarkus-stork</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>simulator</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

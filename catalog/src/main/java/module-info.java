@@ -19,6 +19,7 @@ module io.paceline.catalog {
   exports io.paceline.catalog.adapter to
       io.paceline.httpclient,
       io.paceline.okhttp,
+      io.paceline.quarkus,
       io.paceline.spring;
   exports io.paceline.catalog.eligibility to
       io.paceline.dns,
@@ -82,6 +83,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.probes,
+      io.paceline.quarkus,
       io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.testkit;
@@ -96,6 +98,7 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.kubernetes,
+      io.paceline.quarkus,
       io.paceline.sidecar;
   exports io.paceline.memory to
       io.paceline.dns,

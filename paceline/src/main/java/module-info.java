@@ -19,6 +19,7 @@ module io.paceline {
   exports io.paceline.secrets to
       io.paceline.sidecar;
   exports io.paceline.settings to
+      io.paceline.quarkus,
       io.paceline.sidecar,
       io.paceline.spring;
   exports io.paceline.wiring to

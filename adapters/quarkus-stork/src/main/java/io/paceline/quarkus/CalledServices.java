@@ -1,0 +1,13 @@
+package io.paceline.quarkus;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.adapter.ServiceChoosers;
+import java.util.concurrent.CompletableFuture;
+
+/** The choosers that all clients of an application share, and their catalog. */
+record CalledServices(ServiceCatalog catalog, ServiceChoosers choosers) {
+  /** Completes at once, unless the service has no instance and the catalog expects an answer. */
+  CompletableFuture<Void> loaded(String service) {
+    return choosers.loaded(service, catalog);
+  }
+}

@@ -1,0 +1,25 @@
+package io.paceline.quarkus;
+
+import io.smallrye.stork.api.ServiceDiscovery;
+import io.smallrye.stork.api.config.ConfigWithType;
+import io.smallrye.stork.api.config.ServiceConfig;
+import io.smallrye.stork.spi.StorkInfrastructure;
+import io.smallrye.stork.spi.internal.ServiceDiscoveryLoader;
+
+/** Provides Stork's service discovery of the type {@code paceline}. Stork loads this class. */
+public final class PacelineDiscoveryLoader implements ServiceDiscoveryLoader {
+  /** For the service loader. */
+  public PacelineDiscoveryLoader() {}
+
+  @Override
+  public String type() {
+    return "paceline";
+  }
+
+  @Override
+  public ServiceDiscovery createServiceDiscovery(
+      ConfigWithType config, String name, ServiceConfig service, StorkInfrastructure unused) {
+    return new StorkDiscovery(
+        QuarkusNode.current().services(), config.parameters().getOrDefault("application", name));
+  }
+}

@@ -1,0 +1,147 @@
+package io.paceline.quarkus;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.settings.Setting;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import io.paceline.settings.Variables;
+import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
+import io.quarkus.runtime.StartupEvent;
+import io.quarkus.vertx.http.HttpServerStart;
+import io.quarkus.vertx.http.HttpsServerStart;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.spi.CDI;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The bean that owns the application's {@link Paceline}, and registers the application while its
+ * HTTP server listens. It is not a registrar of Stork, because Quarkus runs only the three that it
+ * knows by name. Thread-safe.
+ */
+@Singleton
+final class QuarkusNode {
+  private static final Logger LOG = LoggerFactory.getLogger(QuarkusNode.class);
+
+  private final Config config;
+  private final Duration drainDelay;
+  private final ServiceInstance application;
+  private final Paceline paceline;
+  private final CalledServices services;
+
+  QuarkusNode(Config config) throws IOException {
+    this.config = config;
+    this.drainDelay =
+        config
+            .getOptionalValue("paceline.drain-delay", Duration.class)
+            .orElse(Duration.ofMillis(500));
+    this.application = describeApplication();
+    // Quarkus destroys this bean after the last request, which may still make calls.
+    this.paceline = Paceline.builder(settings()).shutdownHook(false).start();
+    this.services =
+        new CalledServices(
+            paceline.catalog(), new ServiceChoosers(name -> paceline.chooser(name).build()));
+  }
+
+  /** For the classes that a service loader creates. */
+  static QuarkusNode current() {
+    return CDI.current().select(QuarkusNode.class).get();
+  }
+
+  CalledServices services() {
+    return services;
+  }
+
+  @Produces
+  @Singleton
+  Paceline paceline() {
+    return paceline;
+  }
+
+  /** Observing this event creates the bean, so that an invalid property fails the start. */
+  void onStartup(@Observes StartupEvent event) {}
+
+  void onHttpStart(@ObservesAsync HttpServerStart event) {
+    if (servesPlainHttp()) {
+      register("quarkus.http.port", Map.of());
+    }
+  }
+
+  void onHttpsStart(@ObservesAsync HttpsServerStart event) {
+    if (!servesPlainHttp()) {
+      register("quarkus.http.ssl-port", Map.of(StorkInstance.SECURE, "true"));
+    }
+  }
+
+  /** The server still accepts requests, because a caller may have chosen it just before. */
+  void onShutdown(@Observes ShutdownDelayInitiatedEvent event) {
+    try {
+      if (!paceline.registry().drainAll().join().equals(Acknowledgements.NONE)) {
+        Thread.sleep(drainDelay.toMillis());
+      }
+    } catch (CompletionException e) {
+      LOG.warn("could not drain the application; stopping it anyway: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @PreDestroy
+  void close() {
+    paceline.close();
+  }
+
+  /** By now, the property has the port that was bound, even if it was configured as 0. */
+  private void register(String portProperty, Map<String, String> meta) {
+    if (config.getOptionalValue("paceline.registration.enabled", Boolean.class).orElse(true)) {
+      int port = config.getValue(portProperty, Integer.class);
+      paceline.register(application.toBuilder().port(port).meta(meta).build());
+    }
+  }
+
+  private boolean servesPlainHttp() {
+    return !config.getOptionalValue("paceline.registration.secure", Boolean.class).orElse(false);
+  }
+
+  private ServiceInstance describeApplication() {
+    String service =
+        text("paceline.registration.service")
+            .orElseGet(() -> config.getValue("quarkus.application.name", String.class));
+    return ServiceInstance.builder(service)
+        .port(0)
+        .tags(
+            config.getOptionalValues("paceline.registration.tags", String.class).orElse(List.of()))
+        .zone(text("paceline.zone").orElse(""))
+        .build();
+  }
+
+  private SettingValues settings() {
+    SettingValues values = new SettingValues(Setting::property);
+    Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream())
+        .forEach(
+            setting ->
+                text(setting.property())
+                    .ifPresent(text -> values.parse(setting, List.of(text), setting.property())));
+    Variables.readConsulToken(System::getenv, values);
+    return values;
+  }
+
+  private Optional<String> text(String property) {
+    return config.getOptionalValue(property, String.class);
+  }
+}

@@ -1,0 +1,5 @@
+/** Registers a Quarkus application, and resolves {@code stork://orders} from the catalog. */
+@NullMarked
+package io.paceline.quarkus;
+
+import org.jspecify.annotations.NullMarked;

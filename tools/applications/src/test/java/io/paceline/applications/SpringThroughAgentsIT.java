@@ -1,0 +1,71 @@
+package io.paceline.applications;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.ChildProcess;
+import io.paceline.testing.Extended;
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Spring applications that are not members, as in docs/how-to/connect-through-an-agent.md. */
+@Extended
+@Tag("applications")
+class SpringThroughAgentsIT {
+  @AutoClose private final SampleLauncher launcher = new SampleLauncher();
+
+  @Test
+  void no_call_fails_while_agents_and_applications_stop(@TempDir Path folder) throws Exception {
+    Path tokens = folder.resolve("tokens");
+    Path token = createToken(tokens, Files.createTempFile(folder, "orders", ".token"));
+    List<String> gossip = List.of("127.0.0.1:" + Ports.free(), "127.0.0.1:" + Ports.free());
+    List<SampleProcess> agents = new ArrayList<>();
+    for (String bind : gossip) {
+      agents.add(
+          launcher.agent(
+              "--bind=" + bind,
+              "--join=" + String.join(",", gossip),
+              "--http-tokens=" + tokens));
+    }
+    String[] properties = {
+      "paceline.agent=" + agents.get(0).url() + "," + agents.get(1).url(),
+      "paceline.agent.token-file=" + token
+    };
+    SampleProcess caller = launcher.spring("paceline", "orders", Ports.free(), properties);
+    SampleProcess other = launcher.spring("paceline", "orders", Ports.free(), properties);
+    caller.awaitInstances("orders", caller, other);
+
+    try (SteadyCalls calls = new SteadyCalls(caller, "orders")) {
+      for (SampleProcess agent : agents) {
+        agent.stop();
+        agent.process().startAgain();
+        agent.process().await("readiness", () -> agent.get("/readyz").equals("ready\n"));
+        caller.awaitInstances("orders", caller, other);
+        assertThat(calls.next(20)).contains(caller.port(), other.port());
+      }
+      other.stop();
+      assertThat(caller.instances("orders")).containsExactly(caller.port());
+      other.process().startAgain();
+      caller.awaitInstances("orders", caller, other);
+      assertThat(calls.next(20)).contains(other.port());
+      assertThat(calls.failures()).isEmpty();
+    }
+
+    other.process().kill();
+    caller.awaitInstances("orders", caller);
+  }
+
+  private Path createToken(Path tokens, Path file) throws IOException {
+    ChildProcess tokengen =
+        launcher.command("tokengen", "--file=" + tokens, "orders", "read,register:orders");
+    assertThat(tokengen.awaitExit()).isZero();
+    return Files.write(file, tokengen.output().lines().filter(it -> it.matches("\\S+")).toList());
+  }
+}
