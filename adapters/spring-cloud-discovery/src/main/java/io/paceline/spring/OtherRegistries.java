@@ -15,6 +15,7 @@ final class OtherRegistries {
   private final ObjectProvider<DiscoveryClient> clients;
 
   private volatile @Nullable UnionSource union;
+  private volatile boolean stopped;
 
   OtherRegistries(ObjectProvider<DiscoveryClient> clients) {
     this.clients = clients;
@@ -22,6 +23,9 @@ final class OtherRegistries {
 
   /** Returns the node's catalog with their instances added. It is closed with the node. */
   ServiceCatalog addTo(Paceline paceline) {
+    if (stopped) {
+      return paceline.catalog(); // a closing context may have destroyed the clients
+    }
     List<DiscoveryClient> others =
         clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
     if (others.isEmpty()) {
@@ -36,6 +40,7 @@ final class OtherRegistries {
 
   /** A read would create Eureka's client again after a closing context has destroyed it. */
   void stopReading() {
+    stopped = true;
     UnionSource source = union;
     if (source != null) {
       source.close();
