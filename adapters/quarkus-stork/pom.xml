@@ -60,6 +60,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- MicroProfile's class files name these annotations: only javac needs them. -->
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.annotation.versioning</artifactId>
+      <version>1.1.2</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>

@@ -1,7 +1,5 @@
 package io.paceline.quarkus;
 
-import java.util.stream.Stream;
-import org.jboss.resteasy.reactive.client.spi.ClientRestHandler;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
@@ -16,8 +14,10 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jboss.resteasy.reactive.client.impl.ClientRequestContextImpl;
 import org.jboss.resteasy.reactive.client.impl.RestClientRequestContext;
+import org.jboss.resteasy.reactive.client.spi.ClientRestHandler;
 import org.jspecify.annotations.Nullable;
 
 /**

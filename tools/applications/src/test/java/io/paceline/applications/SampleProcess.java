@@ -1,7 +1,5 @@
 package io.paceline.applications;
 
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -12,7 +10,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** A running application or server, and its HTTP port. The port also identifies an instance. */
 record SampleProcess(ChildProcess process, int port) {
@@ -35,7 +35,9 @@ record SampleProcess(ChildProcess process, int port) {
     await(service + " at " + ports, () -> instances(service).equals(ports));
   }
 
-  /** Waits for a condition that costs the process a request, so it is checked only twice a second. */
+  /**
+   * Waits for a condition that costs the process a request, so it is checked only twice a second.
+   */
   void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what + " on port " + port)
         .pollDelay(Duration.ZERO)

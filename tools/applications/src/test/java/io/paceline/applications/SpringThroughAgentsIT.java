@@ -30,9 +30,7 @@ class SpringThroughAgentsIT {
     for (String bind : gossip) {
       agents.add(
           launcher.agent(
-              "--bind=" + bind,
-              "--join=" + String.join(",", gossip),
-              "--http-tokens=" + tokens));
+              "--bind=" + bind, "--join=" + String.join(",", gossip), "--http-tokens=" + tokens));
     }
     String[] properties = {
       "paceline.agent=" + agents.get(0).url() + "," + agents.get(1).url(),

@@ -1,6 +1,5 @@
 package io.paceline.applications;
 
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.util.List;
