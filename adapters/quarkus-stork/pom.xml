@@ -62,8 +62,8 @@
     <dependency>
       <!-- MicroProfile's class files name these annotations: only javac needs them. -->
       <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.annotation.versioning</artifactId>
-      <version>1.1.2</version>
+      <artifactId>osgi.annotation</artifactId>
+      <version>8.1.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
