@@ -67,6 +67,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Outside Quarkus, the client needs this to report a server error. -->
+      <groupId>io.quarkus.resteasy.reactive</groupId>
+      <artifactId>resteasy-reactive</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>

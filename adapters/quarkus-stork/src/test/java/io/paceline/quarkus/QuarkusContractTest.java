@@ -58,7 +58,7 @@ class QuarkusContractTest extends AdapterContract {
         .property(QuarkusRestClientProperties.READ_TIMEOUT, request.timeout().toMillis())
         .request()
         .rx(UniInvoker.class)
-        .post(Entity.text(BODY), Response.class)
+        .method("POST", Entity.text(BODY), Response.class)
         .emitOn(read -> new Thread(read).start())
         .map(QuarkusContractTest::body)
         .subscribeAsCompletionStage();

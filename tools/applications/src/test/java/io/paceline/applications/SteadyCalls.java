@@ -1,6 +1,5 @@
 package io.paceline.applications;
 
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
