@@ -1,6 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
 import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
 import java.util.Optional;
@@ -18,15 +20,9 @@ import reactor.core.publisher.Mono;
  * current catalog. It waits only for a service that the catalog is about to learn. Thread-safe.
  */
 final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
-  private record Source(ServiceCatalog catalog, ServiceChooser chooser) {
-    Optional<Mono<Response<ServiceInstance>>> choose() {
-      return chooser
-          .choose()
-          .map(chosen -> Mono.just(new DefaultResponse(new ChosenInstance(chosen, catalog))));
-    }
-  }
+  private record Source(ServiceCatalog catalog, ServiceChooser chooser) {}
 
-  private final String service;
+  private final CalledService service;
   private final Supplier<Source> source;
   private final ReactorServiceInstanceLoadBalancer fallback;
 
@@ -34,13 +30,14 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
    * @param fallback asks the other discovery clients for a service without instances in the catalog
    */
   CatalogLoadBalancer(
-      String service,
+      CalledService service,
       PacelineLifecycle lifecycle,
       DiscoveryRules rules,
       List<ChooserCustomizer> customizers,
       ReactorServiceInstanceLoadBalancer fallback) {
     this.service = service;
-    this.source = lifecycle.derived(paceline -> source(lifecycle, service, rules, customizers));
+    this.source =
+        lifecycle.derived(paceline -> source(lifecycle, service.name(), rules, customizers));
     this.fallback = fallback;
   }
 
@@ -57,12 +54,37 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   @Override
   @SuppressWarnings("rawtypes") // Spring's signature
   public Mono<Response<ServiceInstance>> choose(Request request) {
-    return Mono.defer(() -> source.get().choose().orElseGet(() -> afterLoading(request)));
+    return Mono.defer(
+        () -> {
+          Routing routing = service.routing(request, source.get().chooser);
+          return fromCatalog(routing).orElseGet(() -> afterLoading(request, routing));
+        });
   }
 
-  private Mono<Response<ServiceInstance>> afterLoading(Request<?> request) {
-    CompletableFuture<Void> loaded = source.get().catalog.load(service);
+  private Optional<Mono<Response<ServiceInstance>>> fromCatalog(Routing routing) {
+    Source now = source.get();
+    return now.chooser
+        .choose(routing)
+        .map(
+            chosen ->
+                Mono.just(new DefaultResponse(new ChosenInstance(chosen, now.catalog, service))));
+  }
+
+  private Mono<Response<ServiceInstance>> afterLoading(Request<?> request, Routing routing) {
+    CompletableFuture<Void> loaded = source.get().catalog.load(service.name());
     return Mono.fromFuture(loaded, /* suppressCancel= */ true)
-        .then(Mono.defer(() -> source.get().choose().orElseGet(() -> fallback.choose(request))));
+        .then(Mono.defer(() -> fromCatalog(routing).orElseGet(() -> fromOthers(request, routing))));
+  }
+
+  /** The fallback reads the catalog too, and would return the instances that a filter excludes. */
+  private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
+    NoInstanceException reason = source.get().chooser.noInstance(routing);
+    if (reason.reason() == NoInstanceException.Reason.NONE_ELIGIBLE) {
+      return service.noInstance(request, reason);
+    }
+    return fallback
+        .choose(request)
+        .filter(Response::hasServer)
+        .switchIfEmpty(Mono.defer(() -> service.noInstance(request, reason)));
   }
 }

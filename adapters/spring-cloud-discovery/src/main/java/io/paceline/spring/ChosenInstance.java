@@ -3,6 +3,8 @@ package io.paceline.spring;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.Chosen;
+import java.net.URI;
+import java.util.Optional;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -13,12 +15,14 @@ import org.springframework.cloud.client.ServiceInstance;
 final class ChosenInstance extends DefaultServiceInstance {
   private final Chosen chosen;
   private final ServiceCatalog catalog;
+  private final CalledService service;
 
-  ChosenInstance(Chosen chosen, ServiceCatalog catalog) {
-    this(PacelineServiceInstance.of(chosen.entry(), catalog.snapshot()), chosen, catalog);
+  ChosenInstance(Chosen chosen, ServiceCatalog catalog, CalledService service) {
+    this(PacelineServiceInstance.of(chosen.entry(), catalog.snapshot()), chosen, catalog, service);
   }
 
-  private ChosenInstance(ServiceInstance it, Chosen chosen, ServiceCatalog catalog) {
+  private ChosenInstance(
+      ServiceInstance it, Chosen chosen, ServiceCatalog catalog, CalledService service) {
     super(
         it.getInstanceId(),
         it.getServiceId(),
@@ -28,10 +32,16 @@ final class ChosenInstance extends DefaultServiceInstance {
         it.getMetadata());
     this.chosen = chosen;
     this.catalog = catalog;
+    this.service = service;
   }
 
   CallAttempt begin() {
     return chosen.begin();
+  }
+
+  /** See {@link CalledService#tlsName}. */
+  Optional<TlsName> tlsName(URI url) {
+    return service.tlsName(url);
   }
 
   /** The instance of the first attempt or of a retry. */

@@ -8,6 +8,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancedRetryFactory;
@@ -24,8 +27,11 @@ import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLo
  * same thread. The application's transformers run here, for each attempt. Thread-safe.
  */
 final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer {
-  /** Feign's requests have no attributes. */
-  private static final ThreadLocal<ServiceInstance> CHOSEN = new ThreadLocal<>();
+  /** What is known of this thread's call. Feign's requests have no attributes. */
+  private static final ThreadLocal<Call> CALL = new ThreadLocal<>();
+
+  /** A request as the application has made it, and the instance once Spring has chosen one. */
+  private record Call(Request request, @Nullable ServiceInstance chosen) {}
 
   /** By name, because the class was renamed within Feign 13. */
   private static final Set<String> DEFAULT_TRANSPORTS =
@@ -50,7 +56,12 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
           attempts,
           beans.getBean(LoadBalancerClient.class),
           beans.getBean(LoadBalancerClientFactory.class),
-          List.of(attempts));
+          List.of(attempts)) {
+        @Override
+        public Response execute(Request request, Request.Options options) throws IOException {
+          return balance(super::execute, request, options);
+        }
+      };
     }
     // Spring's default if Spring Retry is on the class path.
     if (client instanceof RetryableFeignBlockingLoadBalancerClient retrying) {
@@ -60,33 +71,53 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
           beans.getBean(LoadBalancerClient.class),
           beans.getBean(LoadBalancedRetryFactory.class),
           beans.getBean(LoadBalancerClientFactory.class),
-          List.of(attempts));
+          List.of(attempts)) {
+        @Override
+        public Response execute(Request request, Request.Options options) throws IOException {
+          return balance(super::execute, request, options);
+        }
+      };
     }
     return client;
   }
 
+  private static Response balance(Client balancing, Request request, Request.Options options)
+      throws IOException {
+    Call outer = CALL.get(); // a transformer may make a call of its own
+    CALL.set(new Call(request, null));
+    try {
+      return balancing.execute(request, options);
+    } catch (UnsentCallException e) {
+      throw e.reason(); // Feign wraps it as it does any IOException
+    } finally {
+      CALL.set(outer);
+    }
+  }
+
   @Override
   public Request transformRequest(Request request, ServiceInstance instance) {
-    CHOSEN.set(instance);
+    CALL.set(new Call(CALL.get().request(), instance));
     return request;
   }
 
   @Override
   public Response execute(Request request, Request.Options options) throws IOException {
-    ServiceInstance chosen = CHOSEN.get();
-    CHOSEN.remove();
-    if (chosen == null) {
+    Call call = CALL.get();
+    if (call == null || call.chosen() == null) {
       return transport.execute(request, options); // a client with a fixed URL
     }
+    ServiceInstance chosen = call.chosen();
+    CALL.set(new Call(call.request(), null));
     if (!(chosen instanceof ChosenInstance ours)) {
-      return transport.execute(to(chosen, request), options);
+      return transport.execute(to(chosen, call.request()), options);
     }
     return HttpAttempts.run(
         ours,
         (instance, attempt) -> {
-          Request routed = to(instance, request);
+          Request routed = to(instance, call.request());
           HttpAttempts.handOver(attempt, routed.httpMethod().name(), isStreamed(routed));
-          Response response = transport.execute(routed, withConnectTimeout(options));
+          Client sender = ours.tlsName(URI.create(routed.url())).map(this::named).orElse(transport);
+          Response response = sender.execute(routed, withConnectTimeout(options));
           attempt.end(response.status());
           return response;
         });
@@ -97,7 +128,21 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
    * follows a redirect nor repeats the request. Without a body it does both (JDK-6382788).
    */
   private boolean isStreamed(Request request) {
-    return request.length() > 0 && DEFAULT_TRANSPORTS.contains(transport.getClass().getName());
+    return request.length() > 0 && hasDefaultTransport();
+  }
+
+  private boolean hasDefaultTransport() {
+    return DEFAULT_TRANSPORTS.contains(transport.getClass().getName());
+  }
+
+  /** Spring creates the default transport without settings, so it uses the JVM's sockets. */
+  private Client named(TlsName name) {
+    if (!hasDefaultTransport()) {
+      name.reportUnsupported(transport);
+      return transport;
+    }
+    SSLSocketFactory sockets = HttpsURLConnection.getDefaultSSLSocketFactory();
+    return new Client.Default(UrlConnectionTls.named(sockets, name), null);
   }
 
   private static Request.Options withConnectTimeout(Request.Options options) {

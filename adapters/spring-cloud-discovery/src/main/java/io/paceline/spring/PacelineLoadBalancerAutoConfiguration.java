@@ -3,6 +3,9 @@ package io.paceline.spring;
 import feign.Client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.paceline.catalog.selection.ChooserMeters;
+import io.paceline.catalog.selection.ServiceHosts;
+import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,11 +19,17 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
+import org.springframework.cloud.gateway.config.GatewayLoadBalancerProperties;
+import org.springframework.cloud.gateway.config.HttpClientProperties;
+import org.springframework.cloud.gateway.filter.GlobalFilter;
+import org.springframework.cloud.gateway.filter.NettyRoutingFilter;
+import org.springframework.cloud.gateway.filter.headers.HttpHeadersFilter;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import reactor.netty.http.client.HttpClient;
 
 /**
  * Lets Spring Cloud LoadBalancer choose from the node's catalog, and lets its HTTP clients report
@@ -37,6 +46,26 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnBean({DiscoveryRules.class, LoadBalancerClientFactory.class})
 @LoadBalancerClients(defaultConfiguration = ServiceContextConfiguration.class)
 public class PacelineLoadBalancerAutoConfiguration {
+  /** A bean, so that an invalid property fails the start and not the first call. */
+  @Bean(name = CalledService.HOSTS_BEAN, autowireCandidate = false)
+  ServiceHosts pacelineServiceHosts(PacelineProperties properties) {
+    try {
+      ServiceHosts hosts = ServiceHosts.DEFAULT;
+      for (String domain : properties.discovery().domains()) {
+        hosts = hosts.withDomain(domain);
+      }
+      for (Map.Entry<String, String> alias : properties.discovery().aliases().entrySet()) {
+        hosts = hosts.withAlias(alias.getKey(), alias.getValue());
+      }
+      return hosts;
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(
+          "could not read the hosts of the services",
+          e,
+          "Correct paceline.discovery.domains or paceline.discovery.aliases.");
+    }
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static class ForMicrometer {
@@ -74,6 +103,41 @@ public class PacelineLoadBalancerAutoConfiguration {
         LoadBalancerClientFactory balancers,
         ObjectProvider<LoadBalancerClientRequestTransformer> transformers) {
       return new WebClientAttempts(balancers, transformers.orderedStream().toList());
+    }
+  }
+
+  /** Looks for the gateway's beans late, because they are missing if it is switched off. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(
+      name = {
+        "org.springframework.cloud.gateway.filter.GlobalFilter",
+        "reactor.netty.http.client.HttpClient"
+      })
+  static class ForGateway {
+    /** A post-processor, because Spring's filter does not yield to another bean. */
+    @Bean
+    static BeanPostProcessor pacelineRoutingFilterReplacer(
+        ConfigurableListableBeanFactory beans,
+        ObjectProvider<HttpClient> httpClient,
+        ObjectProvider<List<HttpHeadersFilter>> headersFilters) {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+          return bean.getClass() == NettyRoutingFilter.class && SpringDefaults.include(beans, name)
+              ? new GatewayAttempts(
+                  PrivateFields.read(bean, HttpClient.class).orElseGet(httpClient::getObject),
+                  headersFilters,
+                  beans.getBean(HttpClientProperties.class))
+              : bean;
+        }
+      };
+    }
+
+    @Bean
+    GlobalFilter pacelineNoInstanceFilter(
+        ObjectProvider<GatewayLoadBalancerProperties> properties) {
+      return new GatewayAttempts.NoInstanceFilter(
+          properties.getIfAvailable(GatewayLoadBalancerProperties::new));
     }
   }
 

@@ -79,9 +79,19 @@ record PacelineProperties(
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. The lowest comes
    *     first. Those of Eureka and Consul have 0.
+   * @param domains Domains in which each host stands for a service. With svc.example.com, a
+   *     load-balanced call to orders.svc.example.com goes to the service orders.
+   * @param aliases Hosts that stand for services, each with the name of its service. Use one if the
+   *     certificate has another name than the service, or if a URL cannot hold the service's name.
+   * @param verifyInstanceAddress Whether HTTPS verifies the address that an instance has
+   *     registered, as Spring does without Paceline. By default, it verifies the host that was
+   *     called.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,
       @DefaultValue("false") boolean preferZone,
-      @DefaultValue("-1") int order) {}
+      @DefaultValue("-1") int order,
+      @DefaultValue List<String> domains,
+      @DefaultValue Map<String, String> aliases,
+      @DefaultValue("false") boolean verifyInstanceAddress) {}
 }

@@ -34,12 +34,13 @@ final class RestAttempts extends LoadBalancerRequestFactory {
         if (!(instance instanceof ChosenInstance chosen)) {
           return send(instance, next);
         }
-        return HttpAttempts.run(chosen, this::attempt);
+        return HttpAttempts.run(chosen, (target, attempt) -> attempt(chosen, target, attempt));
       }
 
-      private ClientHttpResponse attempt(ServiceInstance instance, CallAttempt attempt)
-          throws IOException {
-        ClientHttpResponse response = send(instance, RestTransport.of(request, next, attempt));
+      private ClientHttpResponse attempt(
+          ChosenInstance chosen, ServiceInstance instance, CallAttempt attempt) throws IOException {
+        ClientHttpResponse response =
+            send(instance, RestTransport.of(request, next, chosen, attempt));
         attempt.end(response.getStatusCode().value());
         return response;
       }

@@ -1,16 +1,19 @@
 package io.paceline.spring;
 
+import static io.paceline.spring.PrivateFields.read;
+import static io.paceline.spring.PrivateFields.replace;
+
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.reflect.Field;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import javax.net.ssl.HttpsURLConnection;
 import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.http.HttpMethod;
@@ -23,7 +26,6 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Sends one attempt of {@code RestClient} or {@code RestTemplate} with the application's client.
@@ -38,10 +40,13 @@ final class RestTransport implements ClientHttpRequestExecution {
    */
 
   private final ClientHttpRequestFactory factory;
+  private final ChosenInstance chosen;
   private final CallAttempt attempt;
 
-  private RestTransport(ClientHttpRequestFactory factory, CallAttempt attempt) {
+  private RestTransport(
+      ClientHttpRequestFactory factory, ChosenInstance chosen, CallAttempt attempt) {
     this.factory = factory;
+    this.chosen = chosen;
     this.attempt = attempt;
   }
 
@@ -51,7 +56,10 @@ final class RestTransport implements ClientHttpRequestExecution {
    * @param springs the rest of the chain as Spring has built it
    */
   static ClientHttpRequestExecution of(
-      HttpRequest intercepted, ClientHttpRequestExecution springs, CallAttempt attempt) {
+      HttpRequest intercepted,
+      ClientHttpRequestExecution springs,
+      ChosenInstance chosen,
+      CallAttempt attempt) {
     HttpRequest original = intercepted;
     while (original instanceof HttpRequestWrapper wrapper) {
       original = wrapper.getRequest();
@@ -59,7 +67,7 @@ final class RestTransport implements ClientHttpRequestExecution {
     List<?> interceptors = read(original, List.class).map(it -> (List<?>) it).orElse(List.of());
     Optional<ClientHttpRequestFactory> factory = factoryOf(original);
     if (factory.isPresent()) {
-      ClientHttpRequestExecution chain = new RestTransport(factory.get(), attempt);
+      ClientHttpRequestExecution chain = new RestTransport(factory.get(), chosen, attempt);
       for (int i = interceptors.size() - 1; i >= 0; i--) {
         if (!(interceptors.get(i) instanceof ClientHttpRequestInterceptor interceptor)) {
           break;
@@ -73,6 +81,7 @@ final class RestTransport implements ClientHttpRequestExecution {
       }
     }
     return (request, body) -> {
+      chosen.tlsName(request.getURI()).ifPresent(name -> name.reportUnsupported(springs));
       HttpAttempts.handOver(attempt, request.getMethod().name(), /* isProvable= */ false);
       return springs.execute(request, body);
     };
@@ -108,8 +117,14 @@ final class RestTransport implements ClientHttpRequestExecution {
         sent.getBody().write(body);
       }
     }
-    if (!watchJdkClient(sent)) {
-      read(sent, HttpURLConnection.class)
+    ClientHttpRequest transport = withoutBuffering(sent);
+    Optional<TlsName> tlsName = chosen.tlsName(request.getURI());
+    String host = tlsName.map(TlsName::name).orElse(request.getURI().getHost());
+    if (!replace(transport, HttpClient.class, jdk -> new AttemptHttpClient(jdk, attempt, host))) {
+      if (tlsName.isPresent() && !setTlsName(transport, tlsName.get())) {
+        tlsName.get().reportUnsupported(transport);
+      }
+      read(transport, HttpURLConnection.class)
           .filter(connection -> connection.getConnectTimeout() == 0)
           .ifPresent(it -> it.setConnectTimeout((int) HttpAttempts.CONNECT_TIMEOUT.toMillis()));
       HttpAttempts.handOver(attempt, request.getMethod().name(), isBodyWatched);
@@ -117,27 +132,27 @@ final class RestTransport implements ClientHttpRequestExecution {
     return sent.execute();
   }
 
-  /** Returns false if the request does not use the JDK's client. */
-  private boolean watchJdkClient(ClientHttpRequest request) {
-    Field field = accessibleField(request, HttpClient.class).orElse(null);
-    if (field == null || !(ReflectionUtils.getField(field, request) instanceof HttpClient client)) {
-      return false;
-    }
-    try {
-      field.set(request, new AttemptHttpClient(client, attempt, request.getURI().getHost()));
+  private static ClientHttpRequest withoutBuffering(ClientHttpRequest request) {
+    return read(request, ClientHttpRequest.class)
+        .map(RestTransport::withoutBuffering)
+        .orElse(request);
+  }
+
+  /** Returns false if the transport is unknown. Spring's classes for them are not public. */
+  private static boolean setTlsName(ClientHttpRequest request, TlsName name) {
+    if (read(request, HttpURLConnection.class).orElse(null) instanceof HttpsURLConnection https) {
+      https.setSSLSocketFactory(UrlConnectionTls.named(https.getSSLSocketFactory(), name));
       return true;
-    } catch (IllegalAccessException e) {
-      return false; // the JVM forbids changing a final field
     }
-  }
-
-  private static <T> Optional<T> read(Object owner, Class<T> type) {
-    return accessibleField(owner, type).map(it -> type.cast(ReflectionUtils.getField(it, owner)));
-  }
-
-  private static Optional<Field> accessibleField(Object owner, Class<?> type) {
-    return Optional.ofNullable(ReflectionUtils.findField(owner.getClass(), null, type))
-        .filter(Field::trySetAccessible);
+    return switch (request.getClass().getSimpleName()) {
+      case "HttpComponentsClientHttpRequest" -> ApacheTls.install(request, name);
+      case "ReactorClientHttpRequest" ->
+          replace(
+              request,
+              reactor.netty.http.client.HttpClient.class,
+              client -> ReactorNettyTls.named(client, name));
+      default -> false;
+    };
   }
 
   /** A transport reads a body only after it has connected, and before it follows a redirect. */

@@ -1,7 +1,5 @@
 package io.paceline.spring;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -14,7 +12,6 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
-import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -57,7 +54,7 @@ final class ServiceContextConfiguration {
     if (anotherComesFirst) {
       return balancer;
     }
-    String service = requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
+    CalledService service = new CalledService(context);
     List<ChooserCustomizer> customizers =
         context.getBeanProvider(ChooserCustomizer.class).orderedStream().toList();
     return new CatalogLoadBalancer(

@@ -4,9 +4,7 @@ import io.paceline.catalog.selection.CallAttempt;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.reactivestreams.Publisher;
 import org.springframework.cloud.client.ServiceInstance;
@@ -24,7 +22,6 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -48,49 +45,41 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
 
   @Override
   public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-    return super.filter(request, routed -> exchange(routed, next));
+    return super.filter(
+            request,
+            routed -> exchange(ClientRequest.from(routed).url(request.url()).build(), next))
+        .onErrorMap(UnsentCallException.class, UnsentCallException::reason)
+        // Paceline's own failures get the type of WebClient's.
+        .onErrorMap(
+            ConnectException.class,
+            e ->
+                new WebClientRequestException(
+                    e, request.method(), request.url(), request.headers()));
   }
 
   private Mono<ClientResponse> exchange(ClientRequest request, ExchangeFunction next) {
     ServiceInstance instance = (ServiceInstance) request.attribute(INSTANCE).orElseThrow();
-    return instance instanceof ChosenInstance chosen
-        ? Mono.defer(() -> attempt(request, next, chosen, chosen.begin()))
-        : next.exchange(to(instance, request));
-  }
-
-  private Mono<ClientResponse> attempt(
-      ClientRequest request, ExchangeFunction next, ChosenInstance chosen, CallAttempt attempt) {
-    ServiceInstance target = chosen.target(attempt);
-    Sinks.One<ClientResponse> givenUp = Sinks.one();
-    attempt.watch(givenUp::tryEmitError);
-    Mono<ClientResponse> exchange =
-        Mono.defer(() -> next.exchange(reportingTo(attempt, to(target, request))));
-    return Mono.firstWithSignal(exchange, givenUp.asMono())
-        .doOnNext(response -> attempt.end(response.statusCode().value()))
-        .onErrorResume(
-            failure ->
-                blocking(() -> retry(attempt, failure, target))
-                    .flatMap(Mono::justOrEmpty)
-                    .flatMap(retry -> attempt(request, next, chosen, retry))
-                    .switchIfEmpty(Mono.error(() -> explained(failure, request))))
-        .doFinally(signal -> attempt.close());
+    if (!(instance instanceof ChosenInstance chosen)) {
+      return next.exchange(to(instance, request));
+    }
+    return ReactiveAttempts.run(
+        chosen,
+        (target, attempt) -> {
+          ClientRequest routed = to(target, request);
+          return chosen
+              .tlsName(routed.url())
+              .map(name -> WebClientTls.named(next, name, attempt))
+              .orElse(next)
+              .exchange(reportingTo(attempt, routed))
+              .doOnNext(response -> attempt.end(response.statusCode().value()));
+        },
+        WebClientAttempts::isOfInstance);
   }
 
   /** A later filter may fail with a call of its own, for example to fetch a token. */
-  private static Optional<CallAttempt> retry(
-      CallAttempt attempt, Throwable failure, ServiceInstance target) {
-    if (failure instanceof WebClientRequestException transport
-        && target.getUri().getAuthority().equals(transport.getUri().getAuthority())) {
-      attempt.fail(failure);
-    }
-    return attempt.retry();
-  }
-
-  /** Gives the reason of an attempt that was given up the type of WebClient's own failures. */
-  private static Throwable explained(Throwable failure, ClientRequest request) {
-    return failure instanceof ConnectException
-        ? new WebClientRequestException(failure, request.method(), request.url(), request.headers())
-        : failure;
+  private static boolean isOfInstance(Throwable failure, ServiceInstance target) {
+    return failure instanceof WebClientRequestException transport
+        && (target.getHost() + ":" + target.getPort()).equals(transport.getUri().getAuthority());
   }
 
   /**
@@ -119,8 +108,8 @@ final class WebClientAttempts extends ReactorLoadBalancerExchangeFilterFunction 
             message -> {
               if (!isReactorNetty(message)) {
                 message.beforeCommit(() -> blocking(handOver).then());
-              } else if (!attempt.markSent()) {
-                throw new CancellationException("the attempt was given up");
+              } else {
+                ReactiveAttempts.markSent(attempt);
               }
             })
         .body(body)

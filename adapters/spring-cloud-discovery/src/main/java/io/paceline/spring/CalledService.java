@@ -1,0 +1,141 @@
+package io.paceline.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceHosts;
+import io.paceline.validation.Names;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.CompletionContext;
+import org.springframework.cloud.client.loadbalancer.EmptyResponse;
+import org.springframework.cloud.client.loadbalancer.HintRequestContext;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycleValidator;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.client.loadbalancer.ResponseData;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.StringUtils;
+import reactor.core.publisher.Mono;
+
+/**
+ * The service behind one host of the application's URLs. It translates between the requests of
+ * Spring Cloud LoadBalancer and the chooser. Thread-safe.
+ */
+final class CalledService {
+  static final String HOSTS_BEAN = "pacelineServiceHosts";
+
+  /**
+   * The key in an instance's metadata, as in Spring's {@code HintBasedServiceInstanceListSupplier}.
+   */
+  private static final String HINT = "hint";
+
+  /** Spring gives this hint to every call that has no other. */
+  private static final String DEFAULT_HINT = "default";
+
+  private final String host;
+  private final String name;
+  private final boolean verifiesAddress;
+  private final List<CallRouter> routers;
+  private final LoadBalancerClientFactory balancers;
+
+  /** Takes the child context that Spring has created for the host. */
+  CalledService(ApplicationContext context) {
+    PacelineProperties.Discovery properties =
+        context.getBean(DiscoveryRules.class).properties().discovery();
+    this.host = requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
+    this.name = context.getBean(HOSTS_BEAN, ServiceHosts.class).serviceOf(host).orElse(host);
+    this.verifiesAddress = properties.verifyInstanceAddress();
+    this.routers = context.getBeanProvider(CallRouter.class).orderedStream().toList();
+    this.balancers = context.getBean(LoadBalancerClientFactory.class);
+  }
+
+  /** The service's name in the catalog. */
+  String name() {
+    return name;
+  }
+
+  /** The name that TLS must verify in place of the URL's host; absent if there is no such name. */
+  Optional<TlsName> tlsName(URI url) {
+    return Names.equal(url.getScheme(), "https") && !verifiesAddress
+        ? Optional.of(new TlsName(host, url.getHost()))
+        : Optional.empty();
+  }
+
+  /** Asks the routers. Spring's hint applies unless one of them has given the call a filter. */
+  Routing routing(@Nullable Request<?> request, ServiceChooser chooser) {
+    if (request == null || !(request.getContext() instanceof HintRequestContext context)) {
+      return Routing.DEFAULT;
+    }
+    Routing routing = Routing.DEFAULT;
+    String hint = context.getHint();
+    if (context instanceof RequestDataContext http && http.getClientRequest() != null) {
+      RequestData data = http.getClientRequest();
+      for (CallRouter router : routers) {
+        routing = routing.and(router.route(name, data));
+      }
+      String header = data.getHeaders().getFirst(balancers.getProperties(host).getHintHeaderName());
+      hint = StringUtils.hasText(header) ? header : hint;
+    }
+    return routing.hasFilter() || !StringUtils.hasText(hint)
+        ? routing
+        : withHint(routing, hint, chooser);
+  }
+
+  /** A filter costs a selection for each call, which services without hints must not pay. */
+  private static Routing withHint(Routing routing, String hint, ServiceChooser chooser) {
+    Predicate<ServiceEntry> hasHint = entry -> hint.equals(entry.instance().meta().get(HINT));
+    return hint.equals(DEFAULT_HINT) && chooser.selection().entries().stream().noneMatch(hasHint)
+        ? routing
+        : routing.and(Routing.prefer(hasHint));
+  }
+
+  /**
+   * The result of a choice that found no instance. An HTTP call fails with the reason, which
+   * Spring's empty response would lose. Code that only asks for an instance gets that empty
+   * response.
+   */
+  Mono<Response<ServiceInstance>> noInstance(
+      @Nullable Request<?> request, NoInstanceException reason) {
+    if (request == null
+        || !(request.getContext() instanceof RequestDataContext http)
+        || isOfServletGateway(http)) {
+      return Mono.just(new EmptyResponse());
+    }
+    reportDiscarded(request);
+    return UnsentCallException.signal(reason);
+  }
+
+  /** That gateway has no filter of ours, and makes its status from the empty response. */
+  private static boolean isOfServletGateway(RequestDataContext http) {
+    RequestData data = http.getClientRequest();
+    return data != null
+        && data.getAttributes().keySet().stream()
+            .anyMatch(key -> key.startsWith("GatewayServerMvc."));
+  }
+
+  /** Spring's clients do this after an empty response, and Spring's meters count it. */
+  @SuppressWarnings({"rawtypes", "unchecked"}) // Spring's signatures
+  private void reportDiscarded(Request<?> request) {
+    for (LoadBalancerLifecycle listener :
+        LoadBalancerLifecycleValidator.getSupportedLifecycleProcessors(
+            balancers.getInstances(host, LoadBalancerLifecycle.class),
+            RequestDataContext.class,
+            ResponseData.class,
+            ServiceInstance.class)) {
+      listener.onComplete(
+          new CompletionContext<>(CompletionContext.Status.DISCARD, request, new EmptyResponse()));
+    }
+  }
+}

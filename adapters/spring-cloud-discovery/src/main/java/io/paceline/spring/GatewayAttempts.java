@@ -1,0 +1,176 @@
+package io.paceline.spring;
+
+import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_LOADBALANCER_RESPONSE_ATTR;
+import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
+import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_SCHEME_PREFIX_ATTR;
+
+import io.netty.channel.ChannelException;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.NoInstanceException;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.gateway.config.GatewayLoadBalancerProperties;
+import org.springframework.cloud.gateway.config.HttpClientProperties;
+import org.springframework.cloud.gateway.filter.GatewayFilterChain;
+import org.springframework.cloud.gateway.filter.GlobalFilter;
+import org.springframework.cloud.gateway.filter.NettyRoutingFilter;
+import org.springframework.cloud.gateway.filter.ReactiveLoadBalancerClientFilter;
+import org.springframework.cloud.gateway.filter.headers.HttpHeadersFilter;
+import org.springframework.cloud.gateway.route.Route;
+import org.springframework.cloud.gateway.support.DelegatingServiceInstance;
+import org.springframework.cloud.gateway.support.NotFoundException;
+import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
+import org.springframework.cloud.gateway.support.TimeoutException;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.Ordered;
+import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.ServerWebExchangeDecorator;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.client.HttpClient;
+
+/**
+ * Reports and retries the calls of Spring Cloud Gateway, in place of the filter that sends them. A
+ * retry needs no copy of the body, because an attempt that was not sent has not read it. The other
+ * filters run once for each call. Thread-safe.
+ */
+final class GatewayAttempts extends NettyRoutingFilter {
+  GatewayAttempts(
+      HttpClient client,
+      ObjectProvider<List<HttpHeadersFilter>> headersFilters,
+      HttpClientProperties properties) {
+    super(client, headersFilters, properties);
+  }
+
+  @Override
+  public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
+    Response<ServiceInstance> choice = exchange.getAttribute(GATEWAY_LOADBALANCER_RESPONSE_ATTR);
+    URI url = exchange.getRequiredAttribute(GATEWAY_REQUEST_URL_ATTR);
+    if (choice == null
+        || !(choice.getServer() instanceof ChosenInstance chosen)
+        || ServerWebExchangeUtils.isAlreadyRouted(exchange)
+        || !isHttpTo(chosen, url)) {
+      return super.filter(exchange, chain);
+    }
+    Upload upload = new Upload(exchange.getRequest());
+    ServerWebExchange watched = exchange.mutate().request(upload).build();
+    return ReactiveAttempts.run(
+            chosen,
+            (target, attempt) -> {
+              URI routed = urlOf(target, chosen, url, exchange);
+              exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, routed);
+              ServerWebExchangeUtils.removeAlreadyRouted(exchange);
+              return super.filter(
+                  new AttemptExchange(watched, attempt, chosen.tlsName(routed)),
+                  done -> Mono.empty());
+            },
+            (failure, target) -> !upload.isUnfinished && isOfTransport(failure))
+        .then(chain.filter(exchange));
+  }
+
+  @Override
+  protected HttpClient getHttpClient(Route route, ServerWebExchange exchange) {
+    HttpClient client = super.getHttpClient(route, exchange);
+    return exchange instanceof AttemptExchange attempt ? attempt.configure(client) : client;
+  }
+
+  /** A filter after the load balancer's may have sent the call elsewhere. */
+  private static boolean isHttpTo(ServiceInstance instance, URI url) {
+    return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
+        && instance.getHost().equals(url.getHost())
+        && instance.getPort() == url.getPort();
+  }
+
+  /** As in Spring's filter, the instance decides the scheme unless the route names one. */
+  private static URI urlOf(
+      ServiceInstance target, ServiceInstance first, URI url, ServerWebExchange exchange) {
+    boolean keepsScheme =
+        target.isSecure() == first.isSecure()
+            || exchange.getAttributes().containsKey(GATEWAY_SCHEME_PREFIX_ATTR);
+    String scheme = keepsScheme ? url.getScheme() : target.getUri().getScheme();
+    return LoadBalancerUriTools.reconstructURI(new DelegatingServiceInstance(target, scheme), url);
+  }
+
+  /**
+   * A request that the gateway itself rejects, such as one with an invalid header, ejects nothing.
+   */
+  private static boolean isOfTransport(Throwable failure) {
+    return Stream.of(failure, failure.getCause(), NestedExceptionUtils.getRootCause(failure))
+        .anyMatch(
+            it ->
+                it instanceof IOException
+                    || it instanceof TimeoutException
+                    || it instanceof ChannelException);
+  }
+
+  /** Takes an attempt through Spring's filter, to {@link #getHttpClient}. */
+  private static final class AttemptExchange extends ServerWebExchangeDecorator {
+    private final CallAttempt attempt;
+    private final Optional<TlsName> tlsName;
+
+    AttemptExchange(ServerWebExchange exchange, CallAttempt attempt, Optional<TlsName> tlsName) {
+      super(exchange);
+      this.attempt = attempt;
+      this.tlsName = tlsName;
+    }
+
+    HttpClient configure(HttpClient client) {
+      attempt.setProxied(client.configuration().hasProxy());
+      return tlsName
+          .map(name -> ReactorNettyTls.named(client, name))
+          .orElse(client)
+          .doOnRequest((request, connection) -> ReactiveAttempts.markSent(attempt))
+          .doOnResponse((response, connection) -> attempt.end(response.status().code()));
+    }
+  }
+
+  /**
+   * Tells whether the gateway's client still owes a part of its body. A failure at that time ejects
+   * nothing. Otherwise any client could eject instances by stalling or aborting its uploads.
+   */
+  private static final class Upload extends ServerHttpRequestDecorator {
+    private volatile boolean isUnfinished;
+
+    Upload(ServerHttpRequest request) {
+      super(request);
+    }
+
+    @Override
+    public Flux<DataBuffer> getBody() {
+      return super.getBody()
+          .doOnSubscribe(subscription -> isUnfinished = true)
+          .doOnComplete(() -> isUnfinished = false);
+    }
+  }
+
+  /** Gives a call without an instance the status that the gateway has for it: 503, or else 404. */
+  record NoInstanceFilter(GatewayLoadBalancerProperties properties)
+      implements GlobalFilter, Ordered {
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
+      return chain
+          .filter(exchange)
+          .onErrorMap(UnsentCallException.class, e -> notFound(e.reason()))
+          .onErrorMap(NoInstanceException.class, this::notFound);
+    }
+
+    private Throwable notFound(NoInstanceException reason) {
+      return NotFoundException.create(properties.isUse404(), reason.getMessage(), reason);
+    }
+
+    @Override
+    public int getOrder() {
+      return ReactiveLoadBalancerClientFilter.LOAD_BALANCER_CLIENT_FILTER_ORDER - 1;
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package io.paceline.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import feign.Request.Options;
+import io.paceline.testing.Extended;
+import io.paceline.testing.fakes.AdapterContract;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.Map;
+import java.util.concurrent.Future;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.openfeign.FeignClientBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
+import org.springframework.http.client.ReactorResourceFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.http.client.reactive.ClientHttpConnector;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Spring's clients keep the contract. The extended suite has their less usual transports. */
+class ClientsContractTest {
+  private static final String UNINTERRUPTIBLE = "the transport does not react to an interrupt";
+  private static final String UNWATCHED = "the transport cannot be stopped while it connects";
+
+  private static final SSLSocketFactory JVM_SOCKETS =
+      HttpsURLConnection.getDefaultSSLSocketFactory();
+  private static final HttpClient JDK =
+      HttpClient.newBuilder()
+          .sslContext(AdapterContract.tls())
+          .followRedirects(HttpClient.Redirect.NORMAL)
+          .build();
+  private static final reactor.netty.http.client.HttpClient REACTOR =
+      SpringContract.trusting(reactor.netty.http.client.HttpClient.create())
+          .followRedirect((request, response) -> response.status().code() == 303);
+
+  private static ConfigurableApplicationContext caller;
+
+  @Configuration(proxyBeanMethods = false)
+  static class Builders {
+    @Bean
+    @LoadBalanced
+    RestClient.Builder balancedRestClient() {
+      return RestClient.builder();
+    }
+
+    @Bean
+    @LoadBalanced
+    WebClient.Builder balancedWebClient() {
+      return WebClient.builder();
+    }
+  }
+
+  interface OrdersApi {
+    @PostMapping
+    String post(
+        URI url,
+        Options options,
+        @RequestHeader Map<String, String> headers,
+        @RequestBody String body);
+  }
+
+  @BeforeAll
+  static void start() {
+    HttpsURLConnection.setDefaultSSLSocketFactory(AdapterContract.tls().getSocketFactory());
+    caller =
+        SpringContract.application(Builders.class).run("--spring.main.web-application-type=none");
+  }
+
+  @AfterAll
+  static void stop() {
+    HttpsURLConnection.setDefaultSSLSocketFactory(JVM_SOCKETS);
+    caller.close();
+  }
+
+  private abstract static class ClientContract extends SpringContract {
+    @Override
+    ConfigurableApplicationContext context() {
+      return caller;
+    }
+
+    Future<String> post(Request request, ClientHttpRequestFactory transport) {
+      RestClient client =
+          caller
+              .getBean("balancedRestClient", RestClient.Builder.class)
+              .clone()
+              .requestFactory(transport)
+              .build();
+      return inBackground(
+          () ->
+              requireNonNull(
+                  client
+                      .post()
+                      .uri(URI.create(request.url()))
+                      .headers(it -> it.setAll(headers(request)))
+                      .body(BODY)
+                      .retrieve()
+                      .body(String.class)));
+    }
+
+    Future<String> post(Request request, ClientHttpConnector transport) {
+      return caller
+          .getBean("balancedWebClient", WebClient.Builder.class)
+          .clone()
+          .clientConnector(transport)
+          // The path arrives only if the filters after the load balancer's run.
+          .filter(
+              (routed, next) ->
+                  next.exchange(
+                      ClientRequest.from(routed).url(routed.url().resolve(request.path())).build()))
+          .build()
+          .post()
+          .uri(URI.create(request.url()).resolve("/"))
+          .headers(it -> it.setAll(headers(request)))
+          .bodyValue(BODY)
+          .retrieve()
+          .onStatus(
+              status -> status.isError(),
+              response -> response.bodyToMono(String.class).map(IllegalStateException::new))
+          .bodyToMono(String.class)
+          .toFuture();
+    }
+  }
+
+  /** For a transport that does not tell when it writes a request. */
+  private abstract static class UnwatchedContract extends ClientContract {
+    @Test
+    @Disabled(UNWATCHED)
+    @Override
+    protected void a_call_waits_for_the_last_host_until_it_is_withdrawn() {}
+  }
+
+  private abstract static class BlockingSocketContract extends UnwatchedContract {
+    @Test
+    @Disabled(UNINTERRUPTIBLE)
+    @Override
+    protected void cancelling_aborts_the_call_and_ejects_nothing() {}
+  }
+
+  @Nested
+  class RestClientOnJdk extends ClientContract {
+    @Override
+    protected Future<String> send(Request request) {
+      JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(JDK);
+      transport.setReadTimeout(request.timeout());
+      return post(request, transport);
+    }
+  }
+
+  @Nested
+  class WebClientOnReactor extends ClientContract {
+    @Override
+    protected Future<String> send(Request request) {
+      // As with Spring Boot, the connector has no client before its first call.
+      return post(
+          request,
+          new ReactorClientHttpConnector(
+              new ReactorResourceFactory(), unused -> REACTOR.responseTimeout(request.timeout())));
+    }
+  }
+
+  @Nested
+  class FeignOnUrlConnection extends BlockingSocketContract {
+    private final OrdersApi api =
+        new FeignClientBuilder(caller).forType(OrdersApi.class, "orders").build();
+
+    @Override
+    protected Future<String> send(Request request) {
+      Options options = new Options(PATIENCE, request.timeout(), true);
+      return inBackground(
+          () -> api.post(URI.create(request.url()), options, headers(request), BODY));
+    }
+  }
+
+  @Nested
+  @Extended
+  class RestClientOnUrlConnection extends BlockingSocketContract {
+    @Override
+    protected Future<String> send(Request request) {
+      SimpleClientHttpRequestFactory transport = new SimpleClientHttpRequestFactory();
+      transport.setReadTimeout(request.timeout());
+      return post(request, transport);
+    }
+  }
+
+  @Nested
+  @Extended
+  class RestClientOnApache extends BlockingSocketContract {
+    private final CloseableHttpClient client =
+        HttpClients.custom()
+            .setConnectionManager(
+                PoolingHttpClientConnectionManagerBuilder.create()
+                    .setTlsSocketStrategy(new DefaultClientTlsStrategy(tls()))
+                    .build())
+            .build();
+
+    @Override
+    protected Future<String> send(Request request) {
+      var transport = new HttpComponentsClientHttpRequestFactory(client);
+      transport.setReadTimeout(request.timeout());
+      return post(request, transport);
+    }
+
+    @Override
+    protected boolean sendsServerNamesWithoutDot() {
+      return false;
+    }
+
+    @AfterEach
+    void closeClient() throws IOException {
+      client.close();
+    }
+  }
+
+  @Nested
+  @Extended
+  class RestClientOnReactor extends UnwatchedContract {
+    @Override
+    protected Future<String> send(Request request) {
+      return post(
+          request, new ReactorClientHttpRequestFactory(REACTOR.responseTimeout(request.timeout())));
+    }
+  }
+
+  @Nested
+  @Extended
+  class WebClientOnJdk extends UnwatchedContract {
+    @Override
+    protected Future<String> send(Request request) {
+      JdkClientHttpConnector transport = new JdkClientHttpConnector(JDK);
+      transport.setReadTimeout(request.timeout());
+      return post(request, transport);
+    }
+  }
+}

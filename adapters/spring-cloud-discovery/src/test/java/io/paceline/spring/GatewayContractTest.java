@@ -1,0 +1,174 @@
+package io.paceline.spring;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.gateway.config.HttpClientCustomizer;
+import org.springframework.cloud.gateway.event.RefreshRoutesEvent;
+import org.springframework.cloud.gateway.route.Route;
+import org.springframework.cloud.gateway.route.RouteLocator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.server.reactive.HttpHandler;
+import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import reactor.core.publisher.Flux;
+import reactor.netty.DisposableServer;
+import reactor.netty.http.server.HttpServer;
+
+/** Spring Cloud Gateway keeps the contract for the calls that it forwards. */
+class GatewayContractTest extends SpringContract {
+  private static final String ROUTE_HEADER = "X-Route";
+  private static final HttpClient USER =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  // By the ID of the route.
+  private static final Map<String, Route> routes = new ConcurrentHashMap<>();
+  private static final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+
+  private static ConfigurableApplicationContext gateway;
+  private static DisposableServer server;
+
+  @Configuration(proxyBeanMethods = false)
+  static class Gateway {
+    @Bean
+    RouteLocator routesOfTheTests() {
+      return () -> Flux.fromIterable(routes.values());
+    }
+
+    @Bean
+    HttpClientCustomizer trustOfTheTests() {
+      return SpringContract::trusting;
+    }
+
+    /** A response has only the status of a failure. */
+    @Bean
+    WebFilter recordFailures() {
+      return (exchange, chain) ->
+          chain.filter(exchange).doOnError(failure -> failures.put(routeOf(exchange), failure));
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    gateway =
+        application(Gateway.class)
+            .run(
+                "--spring.main.web-application-type=reactive",
+                "--spring.cloud.gateway.server.webflux.enabled=true",
+                // A refresh for a change of the catalog could overwrite a newer one of the test.
+                "--spring.cloud.gateway.server.webflux.route-refresh-listener.enabled=false",
+                "--server.port=-1");
+    // A gateway runs on Netty, but Spring Boot prefers the Tomcat of the other tests.
+    server =
+        HttpServer.create()
+            .host("127.0.0.1")
+            .handle(new ReactorHttpHandlerAdapter(gateway.getBean(HttpHandler.class)))
+            .bindNow();
+  }
+
+  @AfterAll
+  static void stop() {
+    server.disposeNow();
+    gateway.close();
+  }
+
+  @Override
+  ConfigurableApplicationContext context() {
+    return gateway;
+  }
+
+  @Override
+  protected Future<String> send(Request request) {
+    String scheme = request.scheme().equals("https") ? "lb:https://" : "lb://";
+    return send(request, route(scheme + request.host(), request.timeout()));
+  }
+
+  private Future<String> send(Request request, String route) {
+    HttpRequest.Builder post =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + request.path()))
+            .header(ROUTE_HEADER, route)
+            .POST(BodyPublishers.ofString(BODY));
+    headers(request).forEach(post::header);
+    return inBackground(
+        () -> {
+          HttpResponse<String> response = USER.send(post.build(), BodyHandlers.ofString());
+          if (response.statusCode() != 200) {
+            throw new IllegalStateException(
+                "status " + response.statusCode() + ": " + response.body(), failures.remove(route));
+          }
+          return response.body();
+        });
+  }
+
+  @Test
+  void a_call_without_an_instance_gets_503_and_the_user_does_not_see_the_reason() {
+    assertThatThrownBy(this::call)
+        .hasMessageContaining("status 503")
+        .hasMessageNotContaining("catalog");
+  }
+
+  @Test
+  @Override
+  protected void a_host_with_a_dot_or_a_port_is_not_a_service() throws Exception {
+    String fixed = route("http://127.0.0.1:" + far("b").port(), PATIENCE);
+    nearHttp("a");
+    assertThat(send(request(), fixed).get()).isEqualTo("b");
+  }
+
+  @Test
+  void a_user_that_stalls_its_upload_ejects_nothing() throws Exception {
+    nearHttp("a");
+    far("b");
+    assertThat(call()).isEqualTo("a");
+    String route = route("lb://" + service, Duration.ofSeconds(1));
+    try (Socket user = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+      String head =
+          "POST / HTTP/1.1\r\nHost: gateway\r\nContent-Length: 9\r\n" + ROUTE_HEADER + ": " + route;
+      user.getOutputStream().write((head + "\r\n\r\npart").getBytes(US_ASCII));
+      assertThat(user.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 504");
+    }
+    assertThat(ejected()).isEmpty();
+  }
+
+  /** Returns the ID of a route to the target, once the gateway has it. */
+  private static String route(String target, Duration timeout) {
+    String id = target + "/" + timeout;
+    Route route =
+        Route.async()
+            .id(id)
+            .uri(target)
+            .predicate(exchange -> id.equals(routeOf(exchange)))
+            .metadata("response-timeout", timeout.toMillis())
+            .build();
+    if (routes.putIfAbsent(id, route) == null) {
+      gateway.publishEvent(new RefreshRoutesEvent(route));
+      until(
+          () -> gateway.getBean(RouteLocator.class).getRoutes().toStream().anyMatch(route::equals));
+    }
+    return id;
+  }
+
+  private static String routeOf(ServerWebExchange exchange) {
+    return requireNonNull(exchange.getRequest().getHeaders().getFirst(ROUTE_HEADER));
+  }
+}

@@ -1,0 +1,177 @@
+package io.paceline.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.Routing;
+import io.paceline.testing.fakes.AdapterContract;
+import io.paceline.testing.fakes.InstanceServer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.loadbalancer.CompletionContext;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import reactor.netty.http.client.HttpClient;
+
+/** The contract of all adapters, and Spring's further rules, in a running application. */
+abstract class SpringContract extends AdapterContract {
+  private static final String ROUTING_HEADER = "X-Routing";
+  private static final Map<String, Routing> routings = new ConcurrentHashMap<>();
+  private static final AtomicInteger discards = new AtomicInteger();
+
+  private final Map<String, ServiceInstance> instances = new HashMap<>();
+  private volatile String hint = "";
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class ContractSettings {
+    @Bean
+    ChooserCustomizer contractChoosers() {
+      return (service, builder) -> configure(builder);
+    }
+
+    @Bean
+    CallRouter byHeader() {
+      return (service, request) ->
+          routings.getOrDefault(
+              String.valueOf(request.getHeaders().getFirst(ROUTING_HEADER)), Routing.DEFAULT);
+    }
+
+    @Bean
+    LoadBalancerLifecycle<Object, Object, Object> countDiscards() {
+      return new LoadBalancerLifecycle<>() {
+        @Override
+        public void onStart(
+            org.springframework.cloud.client.loadbalancer.Request<Object> request) {}
+
+        @Override
+        public void onStartRequest(
+            org.springframework.cloud.client.loadbalancer.Request<Object> request,
+            Response<Object> choice) {}
+
+        @Override
+        public void onComplete(CompletionContext<Object, Object, Object> completion) {
+          if (completion.status() == CompletionContext.Status.DISCARD) {
+            discards.incrementAndGet();
+          }
+        }
+      };
+    }
+  }
+
+  /** Returns an application with the settings that the contract expects. */
+  static SpringApplicationBuilder application(Class<?> configuration) {
+    return new SpringApplicationBuilder(ContractSettings.class, configuration)
+        .properties(
+            "spring.main.banner-mode=off",
+            "spring.cloud.loadbalancer.hint.hinted=blue",
+            "paceline.bind=127.0.0.1:0",
+            "paceline.discovery.domains=" + DOMAIN,
+            "paceline.discovery.aliases." + ALIAS + "=" + ODD_NAME);
+  }
+
+  static HttpClient trusting(HttpClient client) {
+    try {
+      SslContext tls = SslContextBuilder.forClient().trustManager(trust()).build();
+      return client.secure(spec -> spec.sslContext(tls));
+    } catch (SSLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  static Future<String> inBackground(Callable<String> call) {
+    FutureTask<String> task = new FutureTask<>(call);
+    new Thread(task).start();
+    return task;
+  }
+
+  abstract ConfigurableApplicationContext context();
+
+  /** The headers that carry the request's routing and the hint. */
+  final Map<String, String> headers(Request request) {
+    String id = UUID.randomUUID().toString();
+    routings.put(id, request.routing());
+    return hint.isEmpty()
+        ? Map.of(ROUTING_HEADER, id)
+        : Map.of(ROUTING_HEADER, id, "X-SC-LB-Hint", hint);
+  }
+
+  @Override
+  protected final void register(ServiceInstance instance) {
+    instances.put(instance.id().substring(0, 1), instance);
+    paceline().register(instance);
+  }
+
+  @Override
+  protected final void deregister(ServiceInstance instance) {
+    paceline().registry().deregister(instance.id()).join();
+  }
+
+  @Test
+  void a_hint_in_a_header_prefers_its_instances_and_survives_their_failure() throws Exception {
+    nearHttp("a");
+    nearHttp("b");
+    InstanceServer canary = far("c");
+    far("d").close();
+    setMeta("a", "hint", "default");
+    setMeta("c", "hint", "canary");
+    setMeta("d", "hint", "broken");
+    assertThat(List.of(call(), call(), call())).containsOnly("a");
+    hint = "canary";
+    assertThat(List.of(call(), call(), call())).containsOnly("c");
+    hint = "broken";
+    assertThat(call()).isIn("a", "b");
+    assertThat(ejected()).contains("d");
+    assertThat(canary.bodies()).hasSize(3);
+  }
+
+  @Test
+  void a_hint_in_the_properties_prefers_its_instances() throws Exception {
+    service = "hinted";
+    nearHttp("a");
+    far("b");
+    setMeta("b", "hint", "blue");
+    assertThat(call()).isEqualTo("b");
+  }
+
+  @Test
+  void a_retry_uses_the_scheme_of_its_own_instance() throws Exception {
+    far("b");
+    nearHttp("a").close();
+    setMeta("a", "secure", "true");
+    assertThat(call()).isEqualTo("b");
+  }
+
+  @Test
+  void spring_s_listeners_learn_of_a_call_without_an_instance() {
+    int before = discards.get();
+    assertThat(send(request())).failsWithin(PATIENCE);
+    assertThat(discards).hasValue(before + 1);
+  }
+
+  private void setMeta(String name, String key, String value) {
+    register(requireNonNull(instances.get(name)).toBuilder().meta(Map.of(key, value)).build());
+  }
+
+  private Paceline paceline() {
+    return context().getBean(PacelineLifecycle.class).paceline();
+  }
+}
