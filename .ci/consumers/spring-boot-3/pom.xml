@@ -39,6 +39,14 @@
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
+          <artifactId>consul-agentless</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>dnssd-bridge</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
           <artifactId>consul-http</artifactId>
         </dependency>
       </dependencies>

@@ -37,6 +37,14 @@
           <groupId>io.paceline</groupId>
           <artifactId>spring-cloud-discovery</artifactId>
         </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>consul-agentless</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>dnssd-bridge</artifactId>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

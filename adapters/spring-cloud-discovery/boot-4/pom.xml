@@ -129,6 +129,16 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>consul-agentless</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>dnssd-bridge</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>

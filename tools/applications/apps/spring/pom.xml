@@ -73,5 +73,15 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>agent</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>consul-agentless</artifactId>
+          <version>${paceline.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

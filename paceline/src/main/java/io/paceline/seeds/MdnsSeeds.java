@@ -3,6 +3,7 @@ package io.paceline.seeds;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.dns.mdns.LinkMembers;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.validation.RequiredLibraries;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -13,6 +14,10 @@ final class MdnsSeeds implements SeedProvider {
   static final String NAME = "mdns";
 
   private @Nullable LinkMembers link; // guarded by this
+
+  MdnsSeeds() {
+    RequiredLibraries.of("the seed " + NAME).require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
+  }
 
   @Override
   public List<String> seeds(InetSocketAddress self) throws IOException, InterruptedException {

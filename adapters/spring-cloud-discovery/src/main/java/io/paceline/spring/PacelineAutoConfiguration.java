@@ -30,6 +30,7 @@ public class PacelineAutoConfiguration {
       ApplicationContext context,
       ObjectProvider<PacelineCustomizer> customizers,
       @Value("${spring.application.name:application}") String application) {
+    SupportedSpring.require();
     Environment environment = context.getEnvironment();
     boolean isTest = TestIsolation.appliesTo(environment);
     MemberProperties properties =

@@ -1,0 +1,32 @@
+package app;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** A gateway with a route to a fixed URL, which it calls with WebClient. */
+@EnableAutoConfiguration
+@EnableCaching
+public class Gateway {
+  public static void main(String[] args) throws Exception {
+    Observer observer = new Observer();
+    String route = "spring.cloud.gateway.server.webflux.routes[0].";
+    System.setProperty(route + "id", "observer");
+    System.setProperty(route + "uri", observer.url());
+    System.setProperty(route + "predicates[0]", "Path=/**");
+    try {
+      var context = SpringApplication.run(Gateway.class, args);
+      WebClient web =
+          WebClient.create(
+              "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
+      observer.observe(
+          "WebClient",
+          (status, order) ->
+              web.post().uri("/" + status).bodyValue(order).retrieve().toBodilessEntity().block());
+      observer.finish(context);
+    } finally {
+      System.exit(1); // the observer's thread would keep the process alive
+    }
+  }
+}

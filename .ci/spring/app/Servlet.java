@@ -1,0 +1,39 @@
+package app;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cloud.openfeign.EnableFeignClients;
+import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.client.RestClient;
+
+/** A servlet application with a cache, which calls a fixed URL with RestClient and with Feign. */
+@EnableAutoConfiguration
+@EnableCaching
+@EnableFeignClients
+public class Servlet {
+  @FeignClient(name = "observer", url = "${observer}")
+  interface Api {
+    @PostMapping("/{status}")
+    void post(@PathVariable("status") String status, Observer.Order order);
+  }
+
+  public static void main(String[] args) throws Exception {
+    Observer observer = new Observer();
+    System.setProperty("observer", observer.url());
+    try {
+      var context = SpringApplication.run(Servlet.class, args);
+      RestClient rest = RestClient.create(observer.url());
+      observer.observe(
+          "RestClient",
+          (status, order) ->
+              rest.post().uri("/" + status).body(order).retrieve().toBodilessEntity());
+      observer.observe("Feign", context.getBean(Api.class)::post);
+      observer.finish(context);
+    } finally {
+      System.exit(1); // the observer's thread would keep the process alive
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.paceline.spring;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.annotation.Order;
+
+/**
+ * Names the artifact to add if the application uses a part of Paceline whose libraries this adapter
+ * leaves out (ADR 106).
+ */
+@Order(0) // before the general advice for a StartupException
+final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {
+  private record Part(String purpose, String artifact, List<String> packages) {}
+
+  private static final List<Part> PARTS =
+      List.of(
+          new Part(
+              "Consul or an agent",
+              "consul-agentless",
+              List.of("com.google.gson.", "com.github.benmanes.caffeine.")),
+          new Part(
+              "DNS or multicast DNS", "dnssd-bridge", List.of("org.xbill.DNS.", "javax.jmdns.")));
+
+  @Override
+  protected @Nullable FailureAnalysis analyze(Throwable failure, ClassNotFoundException cause) {
+    if (Stream.of(cause.getStackTrace())
+        .noneMatch(it -> it.getClassName().startsWith("io.paceline."))) {
+      return null; // the application may use these libraries too
+    }
+    String missing = String.valueOf(cause.getMessage());
+    for (Part part : PARTS) {
+      if (part.packages().stream().anyMatch(missing::startsWith)) {
+        return new FailureAnalysis(
+            "Paceline is configured to use %s, but the class %s is missing."
+                .formatted(part.purpose(), missing),
+            "Add the dependency io.paceline:%s.".formatted(part.artifact()),
+            cause);
+      }
+    }
+    return null;
+  }
+}
