@@ -2,12 +2,12 @@ package io.paceline.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import java.net.URI;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
@@ -68,7 +68,7 @@ public final class PacelineRegistration implements Registration {
 
   @Override
   public URI getUri() {
-    return DefaultServiceInstance.getUri(this);
+    return URI.create((isSecure() ? "https://" : "http://") + HostAndPort.of(getHost(), getPort()));
   }
 
   @Override
