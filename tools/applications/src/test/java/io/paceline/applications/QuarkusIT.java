@@ -44,11 +44,18 @@ class QuarkusIT {
     assertThat(guest.get("/gossip")).isEqualTo("false");
     guest.process().await("a call to the shop", () -> guest.call("shop") == shop.port());
 
+    // One at a time: two callers that alternate on one chooser would each get the same instance.
+    for (String name : List.of("orders", "alias", "random")) {
+      for (SampleProcess instance : List.of(member, guest)) {
+        shop.await("a call to " + instance.port(), () -> shop.call(name) == instance.port());
+      }
+    }
+
     try (SteadyCalls unconfigured = new SteadyCalls(shop, "orders");
         SteadyCalls byAlias = new SteadyCalls(shop, "alias");
         SteadyCalls byStork = new SteadyCalls(shop, "random")) {
       List<SteadyCalls> all = List.of(unconfigured, byAlias, byStork);
-      all.forEach(calls -> assertThat(calls.next(30)).contains(member.port(), guest.port()));
+      all.forEach(calls -> calls.next(1));
       member.stop();
       assertThat(shop.instances("alias")).containsExactly(guest.port());
       all.forEach(calls -> assertThat(calls.next(5)).containsOnly(guest.port()));
