@@ -266,14 +266,4 @@ final class Intents {
   long lTime() {
     return clock.time();
   }
-
-  Map<String, Long> statusLTimes() {
-    Map<String, Long> lTimes = new LinkedHashMap<>(2 * directory.size());
-    directory.entries().forEach(entry -> lTimes.put(entry.name(), entry.statusLTime()));
-    return lTimes;
-  }
-
-  List<String> leftMembers() {
-    return directory.left().stream().map(MemberEntry::name).sorted().toList();
-  }
 }

@@ -26,6 +26,8 @@ import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,7 @@ public final class SerfProtocol implements SwimDelegate {
   private final SerfEvents events;
 
   private final MemberDirectory directory = new MemberDirectory();
+  private final ListedMembers listedMembers = new ListedMembers(directory);
   private final KnownTags tags = new KnownTags();
   private final Counters<SerfDrop> drops = new Counters<>(SerfDrop.class);
   private final LamportLimit limit = new LamportLimit();
@@ -334,26 +337,36 @@ public final class SerfProtocol implements SwimDelegate {
    */
   @Override
   public Bytes localState(long nowNanos, boolean join) {
+    List<MemberEntry> listed = listedMembers.next(nowNanos);
     List<Object> current =
         List.of(
             directory.changes(),
+            listed,
             intents.lTime(),
             userEvents.lTime(),
             userEvents.events(),
             queries.lTime());
     if (!current.equals(stateKey)) {
       stateKey = current;
-      encodedState = encodeState();
+      encodedState = encodeState(listed);
     }
     return encodedState;
   }
 
-  private Bytes encodeState() {
+  private Bytes encodeState(List<MemberEntry> listed) {
+    Map<String, Long> statusLTimes = new LinkedHashMap<>(2 * listed.size());
+    List<String> left = new ArrayList<>();
+    for (MemberEntry entry : listed) {
+      statusLTimes.put(entry.name(), entry.statusLTime());
+      if (entry.status() == MemberStatus.LEFT) {
+        left.add(entry.name());
+      }
+    }
     return SerfCodec.encode(
         new SerfState(
             intents.lTime(),
-            intents.statusLTimes(),
-            intents.leftMembers(),
+            statusLTimes,
+            left,
             userEvents.lTime(),
             userEvents.events(),
             queries.lTime()));
