@@ -5,11 +5,13 @@ import static java.util.stream.Collectors.toMap;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,20 +20,20 @@ import org.jspecify.annotations.Nullable;
  * same object, so thousands of members can share their tags. Thread-safe.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
-  private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Map.of());
+  /** A map with more entries has a hash table. */
+  public static final int SCANNED_MAX = 16;
 
-  private static final int SCANNED_MAX = 8;
+  private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(List.of());
 
-  private final List<Entry<K, V>> entries;
+  private final Entry<K, V>[] entries;
 
   /** Absent for a small map: most instances have one, and a hash table would double its size. */
   private final @Nullable Map<K, Entry<K, V>> index;
 
-  private OrderedMap(Map<? extends K, ? extends V> map) {
-    List<Entry<K, V>> copy = new ArrayList<>(map.size());
-    map.forEach((key, value) -> copy.add(new SimpleImmutableEntry<>(key, value)));
-    entries = List.copyOf(copy);
-    index = copy.size() > SCANNED_MAX ? copy.stream().collect(toMap(Entry::getKey, e -> e)) : null;
+  @SuppressWarnings("unchecked") // the array holds only the list's elements
+  private OrderedMap(List<Entry<K, V>> list) {
+    entries = (Entry<K, V>[]) list.toArray(new Entry<?, ?>[0]);
+    index = list.size() > SCANNED_MAX ? list.stream().collect(toMap(Entry::getKey, e -> e)) : null;
   }
 
   /** An immutable copy in the map's iteration order. */
@@ -40,7 +42,17 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     if (map instanceof OrderedMap) {
       return (OrderedMap<K, V>) map;
     }
-    return map.isEmpty() ? (OrderedMap<K, V>) EMPTY : new OrderedMap<>(map);
+    if (map.isEmpty()) {
+      return (OrderedMap<K, V>) EMPTY;
+    }
+    List<Entry<K, V>> copy = new ArrayList<>(map.size());
+    map.forEach((key, value) -> copy.add(new SimpleImmutableEntry<>(key, value)));
+    return new OrderedMap<>(copy);
+  }
+
+  /** Returns an equal map. The function must return an equal, immutable entry for each entry. */
+  public OrderedMap<K, V> withSharedEntries(UnaryOperator<Entry<K, V>> share) {
+    return isEmpty() ? this : new OrderedMap<>(Arrays.stream(entries).map(share).toList());
   }
 
   @Override
@@ -58,9 +70,9 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     if (index != null) {
       return index.get(key);
     }
-    for (int i = 0; i < entries.size(); i++) {
-      if (Objects.equals(key, entries.get(i).getKey())) {
-        return entries.get(i);
+    for (Entry<K, V> entry : entries) {
+      if (Objects.equals(key, entry.getKey())) {
+        return entry;
       }
     }
     return null;
@@ -68,7 +80,7 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public int size() {
-    return entries.size();
+    return entries.length;
   }
 
   @Override
@@ -76,12 +88,12 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     return new AbstractSet<>() {
       @Override
       public Iterator<Entry<K, V>> iterator() {
-        return entries.iterator();
+        return Arrays.asList(entries).iterator();
       }
 
       @Override
       public int size() {
-        return entries.size();
+        return entries.length;
       }
     };
   }

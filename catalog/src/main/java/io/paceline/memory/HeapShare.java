@@ -1,12 +1,13 @@
 package io.paceline.memory;
 
 /**
- * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Together they
- * leave room for the program itself, for buffers of a fixed size and for the garbage collector.
+ * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). The replicas
+ * borrow room that the other shares rarely use. The heap holds them together with either all shares
+ * of peers or all shares of clients, and still has room for the program itself.
  */
 public enum HeapShare {
   /** The services of other members. */
-  REPLICAS(20),
+  REPLICAS(50),
   /** The services of this node, in the registry and in its log. */
   REGISTRATIONS(6),
   /** Members with their tags. */

@@ -4,6 +4,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.collect.OrderedMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,23 +28,24 @@ public final class HeapSize {
   private static final int TAGGED_ADDRESS = 24;
   private static final int NODE = 300;
 
-  /** The object, and its places in a snapshot if it is the only instance of its service. */
-  private static final int INSTANCE = 560;
+  private static final int LIST = 32;
+  private static final int MAP = 48;
+  private static final int ENTRY = 24;
+
+  /** The object, and its entry in a snapshot. */
+  private static final int INSTANCE = 160;
+
+  /** The view of a service, and its places in a snapshot. */
+  private static final int SERVICE = 360;
 
   private HeapSize() {}
 
-  /** An instance that a catalog shows. */
+  /** An instance that shares nothing, and is the only one of its service in a catalog. */
   public static long of(ServiceInstance instance) {
-    long bytes = INSTANCE + of(instance.service()) + of(instance.id()) + of(instance.meta());
+    long bytes = INSTANCE + ofService(instance.service()) + of(instance.id()) + of(instance.meta());
     bytes += of(instance.address()) + of(instance.zone()) + of(instance.checks());
     bytes += instance.externalNode().map(HeapSize::of).orElse(0L);
-    for (String tag : instance.tags()) {
-      bytes += REFERENCE + of(tag);
-    }
-    bytes += instance.attributes().isEmpty() ? 0 : ATTRIBUTES;
-    for (Bytes attribute : instance.attributes().strings()) {
-      bytes += 1 + attribute.size();
-    }
+    bytes += ofTags(instance.tags()) + of(instance.attributes());
     for (var tagged : instance.taggedAddresses().entrySet()) {
       bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().host());
     }
@@ -68,20 +71,46 @@ public final class HeapSize {
   }
 
   private static long of(Map<String, String> map) {
-    long bytes = 0;
+    boolean isIndexed = map.size() > OrderedMap.SCANNED_MAX;
+    long bytes = map.isEmpty() ? 0 : MAP;
     for (Map.Entry<String, String> entry : map.entrySet()) {
-      bytes += pair(entry.getKey(), entry.getValue());
+      bytes += isIndexed ? pair(entry.getKey(), entry.getValue()) : REFERENCE + of(entry);
     }
     return bytes;
   }
 
-  private static long of(List<CheckReport> checks) {
-    long bytes = 0;
+  static long of(Map.Entry<String, String> entry) {
+    return ENTRY + of(entry.getKey()) + of(entry.getValue());
+  }
+
+  static long of(TxtAttributes attributes) {
+    long bytes = attributes.isEmpty() ? 0 : ATTRIBUTES;
+    for (Bytes attribute : attributes.strings()) {
+      bytes += 1 + attribute.size();
+    }
+    return bytes;
+  }
+
+  static long of(List<CheckReport> checks) {
+    long bytes = checks.isEmpty() ? 0 : LIST;
     for (CheckReport check : checks) {
       bytes += CHECK + of(check.id()) + of(check.name()) + of(check.type());
       bytes += of(check.notes()) + of(check.output()) + of(check.definition());
     }
     return bytes;
+  }
+
+  static long ofTags(List<String> tags) {
+    long bytes = tags.isEmpty() ? 0 : LIST;
+    for (String tag : tags) {
+      bytes += REFERENCE + of(tag);
+    }
+    return bytes;
+  }
+
+  /** What a catalog needs once for all instances of a service. */
+  static long ofService(String name) {
+    return SERVICE + of(name);
   }
 
   private static long pair(String key, String value) {

@@ -9,12 +9,15 @@ import java.util.Map;
 
 /**
  * Acknowledges the logs of peers that ask for it; see {@link AckCollector}. A copy that is behind
- * is completed from its owner first. The ack is sent only when the local readers see the copy.
+ * is completed first. The ack is sent only when the local readers see the copy.
  *
  * <p>A member without room for the log acknowledges it too, as soon as it has {@linkplain
  * OwnerLog#withholdOutdated hidden the instances} that must get no more calls.
  */
 final class AckResponder {
+  /** A state that the local copy has not reached, and the owner's requests since the last ack. */
+  private record Awaited(LogState state, long requests) {}
+
   private final String localName;
   private final CatalogOutbox outbox;
   private final PeerTable peers;
@@ -23,8 +26,8 @@ final class AckResponder {
   private final AntiEntropy antiEntropy;
   private final CatalogTransmitter transmitter;
 
-  /** The states that the local copies have not reached, by owner; one for each peer at most. */
-  private final Map<String, LogState> awaited = new HashMap<>();
+  /** By owner; one for each peer at most. */
+  private final Map<String, Awaited> awaited = new HashMap<>();
 
   AckResponder(
       String localName,
@@ -48,15 +51,29 @@ final class AckResponder {
     if (wanted == null || !wanted.owner().equals(owner.name())) {
       return;
     }
-    boolean first = !wanted.equals(awaited.put(owner.name(), wanted));
-    if (!respondIfReached(owner.name())
-        && (antiEntropy.wants(nowNanos, wanted) || (first && refused.contains(owner.name())))) {
-      OwnerLog copy = replicas.log(owner.name());
-      if (copy == null) {
-        antiEntropy.requestWhole(owner, owner.name());
-      } else {
-        antiEntropy.request(owner, copy);
-      }
+    Awaited before = awaited.get(owner.name());
+    long requests = before == null ? 1 : before.requests + 1;
+    awaited.put(owner.name(), new Awaited(wanted, requests));
+    if (respondIfReached(owner.name())) {
+      return;
+    }
+    OwnerLog copy = replicas.log(owner.name());
+    if (refused.contains(owner.name()) && (before == null || !before.state.equals(wanted))) {
+      antiEntropy.request(owner, owner.name()); // the other peers are probably full as well
+    } else if (refused.contains(owner.name()) && copy != null && requests == 2) {
+      antiEntropy.requestChanges(owner, copy); // the whole log may be too large to be received
+    } else if (antiEntropy.wants(nowNanos, wanted)) {
+      fetch(owner, requests);
+    }
+  }
+
+  /**
+   * The first request usually overtakes the broadcast. At the second, nearly every peer has the
+   * change. The owner is asked last, or it would send the change to a third of a large cluster.
+   */
+  private void fetch(CatalogPeer owner, long requests) {
+    if (requests > 1) {
+      antiEntropy.request(requests == 2 ? peers.randomOne().orElse(owner) : owner, owner.name());
     }
   }
 
@@ -87,8 +104,10 @@ final class AckResponder {
   }
 
   private boolean respondIfReached(String owner, LogState seen) {
-    LogState wanted = awaited.get(owner);
-    if (wanted == null || !seen.logId().equals(wanted.logId()) || seen.upTo() < wanted.upTo()) {
+    Awaited wanted = awaited.get(owner);
+    if (wanted == null
+        || !seen.logId().equals(wanted.state.logId())
+        || seen.upTo() < wanted.state.upTo()) {
       return false;
     }
     awaited.remove(owner);

@@ -6,8 +6,10 @@ import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.hash.StableHash;
 import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -132,18 +134,31 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
   }
 
-  /** Asks for what a log lacks. */
-  void request(CatalogPeer peer, OwnerLog log) {
-    transmitter.send(peer, new Request(localName, List.of(wanted(log))));
+  /** Asks only for the changes after a copy, even if its log was rejected. */
+  void requestChanges(CatalogPeer peer, OwnerLog copy) {
+    transmitter.send(peer, new Request(localName, List.of(LogState.of(copy))));
+  }
+
+  /** Asks for what the local copy of an owner's log lacks. */
+  void request(CatalogPeer peer, String owner) {
+    transmitter.send(peer, new Request(localName, List.of(wanted(owner))));
+  }
+
+  /** Asks for logs in which a peer is ahead. It sends the first, and as many others as fit. */
+  void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
+    refused.onRequested(nowNanos, theirs.get(0).owner());
+    List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
+    transmitter.send(peer, new Request(localName, ours));
   }
 
   /**
    * A replica that is behind the floor needs the whole log, regardless of the peer's floor. So does
    * one without room for more, because forged records may be what fills it.
    */
-  private LogState wanted(OwnerLog log) {
-    return log.isBehindFloor() || refused.contains(log.owner())
-        ? LogState.none(log.owner())
+  private LogState wanted(String owner) {
+    OwnerLog log = replicas.log(owner);
+    return log == null || log.isBehindFloor() || refused.contains(owner)
+        ? LogState.none(owner)
         : LogState.of(log);
   }
 
@@ -246,7 +261,9 @@ final class AntiEntropy {
       }
     }
     if (!wanted.isEmpty()) {
-      transmitter.send(sender, new Request(localName, wanted));
+      // A log that is too large to be received must not always be the first.
+      Collections.rotate(wanted, Math.floorMod(StableHash.mix(nowNanos), wanted.size()));
+      request(nowNanos, sender, wanted);
     }
     if (!ahead.isEmpty()) {
       transmitter.send(sender, new Summary(localName, List.of(), ahead));
@@ -275,8 +292,7 @@ final class AntiEntropy {
       }
     }
     if (wants(nowNanos, theirs)) {
-      wanted.add(log == null ? LogState.none(theirs.owner()) : wanted(log));
-      refused.onRequested(nowNanos, theirs.owner());
+      wanted.add(theirs);
     }
   }
 
@@ -299,12 +315,16 @@ final class AntiEntropy {
       return; // prevents amplification by forged requests; the next digest retries
     }
     List<LogBlock> blocks = new ArrayList<>();
-    long bytesLeft = CatalogLimits.ANSWER_BYTES;
+    // One message: the streams of a whole catalog would exceed the memory of both sides.
+    long bytesLeft = CatalogLimits.STREAM_BYTES - BlockPacker.HEAD_BYTES;
     for (LogState theirs : request.logs()) {
       OwnerLog log = replicas.log(theirs.owner());
-      if (log != null && isUseful(log, theirs) && bytesLeft > 0) {
+      if (log != null && isUseful(log, theirs)) {
         LogBlock block = log.blockAfter(theirs.logId(), theirs.upTo());
         bytesLeft -= BlockPacker.bytes(block);
+        if (bytesLeft < 0 && !blocks.isEmpty()) {
+          break;
+        }
         blocks.add(block);
       }
     }

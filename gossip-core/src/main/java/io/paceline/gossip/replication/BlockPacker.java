@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class BlockPacker {
   /** The overhead of a message body. */
-  private static final int HEAD_BYTES = 16;
+  static final int HEAD_BYTES = 16;
 
   private final boolean broadcast;
   private final int bytesMax;

@@ -162,7 +162,7 @@ final class BlockReceiver {
     OwnerLog log = replicas.log(owner);
     CatalogPeer sender = peers.capable(requireNonNull(senderByGap.remove(owner)));
     if (log != null && log.hasGap() && sender != null) {
-      antiEntropy.request(sender, log);
+      antiEntropy.request(sender, owner);
     }
   }
 

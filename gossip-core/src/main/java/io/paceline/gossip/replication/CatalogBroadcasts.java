@@ -29,9 +29,11 @@ final class CatalogBroadcasts {
     final long from;
     final long to;
     final boolean whole;
+    final long queuedNanos;
     int copies;
 
-    Broadcast(LogBlock block) {
+    Broadcast(LogBlock block, long queuedNanos) {
+      this.queuedNanos = queuedNanos;
       this.owner = block.owner();
       this.logId = block.logId();
       this.from = block.from();
@@ -78,7 +80,7 @@ final class CatalogBroadcasts {
   void spread(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();
     for (LogBlock merged : newBlocks) {
-      Broadcast broadcast = new Broadcast(merged);
+      Broadcast broadcast = new Broadcast(merged, nowNanos);
       LogBlock block = current(broadcast);
       if (block != null) {
         blocks.add(block);
@@ -101,6 +103,9 @@ final class CatalogBroadcasts {
 
   private void onTick(long nowNanos) {
     isTicking = false;
+    // A digest has repaired what the rate limit has held back for this long.
+    long ageMaxNanos = config.digestInterval().toNanos();
+    waiting.removeIf(broadcast -> nowNanos - broadcast.queuedNanos > ageMaxNanos);
     retransmit(nowNanos);
     scheduleTick(nowNanos);
   }

@@ -171,7 +171,7 @@ final class CatalogCodec {
 
   /** Bytes of a record, at most. */
   static int recordBytes(CatalogRecord record) {
-    return record.id().length() * 3 + record.body().size() + 20;
+    return record.id().length() * 3 + record.bodyBytes() + 20;
   }
 
   /** Bytes of the state of an owner's log, at most. */

@@ -37,10 +37,13 @@ final class CatalogLimits {
   /** Datagrams that one response may take; a larger one goes by stream. */
   static final int PACKETS_PER_ANSWER = 4;
 
-  /** The size at which a response on a stream is split, unless a single log is larger. */
+  /**
+   * The size of a message on a stream, and of the response to a request, unless a single log is
+   * larger.
+   */
   static final int STREAM_BYTES = 1 << 20;
 
-  /** Response bytes per request, and in total per second. The next digest fetches the rest. */
+  /** Response bytes per second. The next digest fetches the rest. */
   static final int ANSWER_BYTES = 32 << 20;
 
   /** Array elements in one message: 60,000 records, which take 8 MB while it is handled. */

@@ -394,7 +394,11 @@ public final class CatalogProtocol {
       blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
       returned.onBlocks(nowNanos, blocks.blocks());
       ackResponder.onBlocks(blocks.blocks());
-      catchUp.onProgress(nowNanos);
+      if (from == null && !blocks.broadcast()) {
+        catchUp.onPage(nowNanos);
+      } else {
+        catchUp.onProgress(nowNanos);
+      }
       return;
     }
     CatalogPeer sender = peers.capable(message.sender());
@@ -438,7 +442,7 @@ public final class CatalogProtocol {
     }
     publication.publish(nowNanos);
     boolean requested = antiEntropy.onSummary(nowNanos, sender, summary);
-    if (requested) {
+    if (requested && !catchUp.isPaging()) {
       digests.expedite(nowNanos);
     }
     returned.onSummary(nowNanos, summary, requested);

@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.hash.StableHash;
 import io.paceline.memory.HeapSize;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the service's id, the key within the owner's log
  * @param version the owner's change counter at the time of writing
- * @param body the record as it was encoded by its owner, passed on byte for byte; empty for a
- *     tombstone
+ * @param encoded the {@link #body}; absent if encoding the instance gives the same bytes
+ * @param bodyBytes the size of the body
  * @param instance the decoded body; absent for a tombstone, before {@link #decoded}, and for a body
  *     that this version of the catalog does not understand: that one is kept and passed on, but not
  *     shown
  */
-record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
+record CatalogRecord(
+    String id,
+    long version,
+    @Nullable Bytes encoded,
+    int bodyBytes,
+    @Nullable ServiceInstance instance) {
   private static final int PLACES_BYTES = 150;
+
+  CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
+    this(id, version, body, body.size(), instance);
+  }
 
   static CatalogRecord tombstone(String id, long version) {
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
@@ -30,30 +40,40 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
     try {
       return isTombstone() || instance != null
           ? this
-          : new CatalogRecord(id, version, body, RecordCodec.decode(owner, id, body));
+          : new CatalogRecord(id, version, body(), RecordCodec.decode(owner, id, body()));
     } catch (WireFormatException e) {
       return this;
     }
   }
 
+  /** Returns the record as its owner encoded it, byte for byte. It is empty for a tombstone. */
+  Bytes body() {
+    return encoded != null ? encoded : RecordCodec.encode(Objects.requireNonNull(instance));
+  }
+
   boolean isTombstone() {
-    return body.isEmpty();
+    return bodyBytes == 0;
   }
 
   /** Its share of {@link OwnerLog#checksum}. */
   long hash() {
     return StableHash.with(
-        StableHash.with(StableHash.of(id), version), StableHash.of(body.toByteArray()));
+        StableHash.with(StableHash.of(id), version), StableHash.of(body().toByteArray()));
   }
 
   /** About what it takes on the wire. */
   int bytes() {
-    return id.length() + body.size() + 16;
+    return id.length() + bodyBytes + 16;
   }
 
-  /** What it takes in memory: in the log's two maps and, once decoded, in the visible catalog. */
+  /** What the body takes in memory if it is kept. */
+  long bodyHeapBytes() {
+    return HeapSize.of(Bytes.EMPTY) + bodyBytes;
+  }
+
+  /** What it takes in the log and in the visible catalog, before {@link RecordPool} shrinks it. */
   long heapBytes() {
-    long bytes = PLACES_BYTES + HeapSize.of(body);
+    long bytes = PLACES_BYTES + bodyHeapBytes();
     return bytes + (instance == null ? HeapSize.of(id) : HeapSize.of(instance));
   }
 }

@@ -51,6 +51,7 @@ final class CatchUp {
   private final List<String> matched = new ArrayList<>();
 
   private boolean running;
+  private boolean paging;
   private boolean knowsMembers = true;
   private boolean membersSpreading;
   private @Nullable Target target;
@@ -70,6 +71,13 @@ final class CatchUp {
 
   boolean isRunning() {
     return running;
+  }
+
+  /**
+   * Whether the catalog arrives page by page, so that extra digests would only fetch duplicates.
+   */
+  boolean isPaging() {
+    return paging;
   }
 
   boolean isWaitingForPeersInDoubt(long nowNanos) {
@@ -145,6 +153,27 @@ final class CatchUp {
     onProgress(nowNanos);
   }
 
+  /**
+   * A response has arrived that was too large for datagrams, so it may be one page of many. Only a
+   * page with missing logs leads to the next request, or duplicates would multiply.
+   */
+  void onPage(long nowNanos) {
+    Target pending = target;
+    if (pending == null) {
+      return;
+    }
+    int before = pending.missing.size();
+    onProgress(nowNanos);
+    CatalogPeer peer = peers.capable(pending.peer);
+    List<LogState> rest =
+        pending.missing.stream().filter(theirs -> antiEntropy.wants(nowNanos, theirs)).toList();
+    if (peer != null && pending.missing.size() < before && !rest.isEmpty()) {
+      paging = true;
+      antiEntropy.request(nowNanos, peer, rest);
+      askAt(nowNanos + RETRY.toNanos());
+    }
+  }
+
   /** Logs may have arrived. */
   void onProgress(long nowNanos) {
     Target pending = target;
@@ -197,6 +226,7 @@ final class CatchUp {
 
   private void end() {
     running = false;
+    paging = false;
     matched.clear();
     target = null;
     firstResponseNanos = null;

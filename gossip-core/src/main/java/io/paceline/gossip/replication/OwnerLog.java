@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ final class OwnerLog {
 
   private final String owner;
   private final long hash;
+  private final @Nullable RecordPool pool;
   private final Map<String, CatalogRecord> byId = new LinkedHashMap<>();
   private final TreeMap<Long, CatalogRecord> byVersion = new TreeMap<>();
 
@@ -70,7 +72,13 @@ final class OwnerLog {
   private Runnable foldWatcher = () -> {};
   private ChangeListener listener = NO_LISTENER;
 
+  /** Creates a log that keeps its records as they are. */
   OwnerLog(String owner, LogId logId) {
+    this(owner, logId, null);
+  }
+
+  OwnerLog(String owner, LogId logId, @Nullable RecordPool pool) {
+    this.pool = pool;
     this.owner = owner;
     this.hash = StableHash.of(owner);
     this.logId = logId;
@@ -108,7 +116,7 @@ final class OwnerLog {
     return seen.upTo() < floor;
   }
 
-  /** What the log takes in memory. */
+  /** What the log would take in memory without its pool. */
   long heapBytes() {
     return heapBytes;
   }
@@ -315,9 +323,10 @@ final class OwnerLog {
    * Decodes the records that a block of the same generation would add. A record can take 25 times
    * its encoded size, so this stops at a limit.
    *
-   * @return null if they take more than {@code heapBytesMax}
+   * @param fits tests the memory of the records so far; a removal always fits
+   * @return null if they do not fit
    */
-  @Nullable Decoded decode(LogBlock block, long heapBytesMax) {
+  @Nullable Decoded decode(LogBlock block, LongPredicate fits) {
     long floorAfter = Math.max(floor, block.floor());
     if (block.whole() && (block.to() < floor || block.to() <= upTo())) {
       return new Decoded(block, 0); // none of its records is merged
@@ -332,7 +341,7 @@ final class OwnerLog {
         records.set(i, record.decoded(owner));
         replaced.add(record.id());
         added += records.get(i).heapBytes();
-        if (added > heapBytesMax) {
+        if (!record.isTombstone() && !fits.test(added)) {
           return null;
         }
       }
@@ -420,15 +429,12 @@ final class OwnerLog {
         && !byVersion.containsKey(record.version());
   }
 
-  private void apply(CatalogRecord record) {
+  private void apply(CatalogRecord received) {
+    CatalogRecord record = pool == null ? received : pool.acquire(received);
     CatalogRecord before = byId.get(record.id());
     if (before != null) {
-      byVersion.remove(before.version());
-      bytes -= before.bytes();
-      heapBytes -= before.heapBytes();
-      recordHashes -= before.hash();
+      uncount(before);
       if (before.isTombstone()) {
-        tombstones--;
         byId.remove(record.id()); // so that a new registration comes last in their order
       }
     }
@@ -436,7 +442,7 @@ final class OwnerLog {
     byVersion.put(record.version(), record);
     bytes += record.bytes();
     heapBytes += record.heapBytes();
-    recordHashes += record.hash();
+    recordHashes += received.hash();
     tombstones += record.isTombstone() ? 1 : 0;
     if (record.version() >= withheld.getOrDefault(record.id(), 0L)) { // else the bad news is newer
       listener.onChange(before == null ? null : release(before), record.instance());
@@ -445,12 +451,19 @@ final class OwnerLog {
 
   private void forget(CatalogRecord record) {
     byId.remove(record.id());
+    uncount(record);
+    listener.onChange(release(record), null);
+  }
+
+  private void uncount(CatalogRecord record) {
     byVersion.remove(record.version());
     bytes -= record.bytes();
     heapBytes -= record.heapBytes();
     recordHashes -= record.hash();
     tombstones -= record.isTombstone() ? 1 : 0;
-    listener.onChange(release(record), null);
+    if (pool != null) {
+      pool.release(record);
+    }
   }
 
   /** Ends the withholding of a record that is replaced, and returns what was shown of it. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,9 @@ final class Replicas {
   /** Dead or left owners and when they became so, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
-  /** Of all logs but the local one. */
+  private final RecordPool pool = new RecordPool();
+
+  /** Of all logs but the local one, before the savings of the pool. */
   private long heapBytes;
 
   private final RunningFolds folds = new RunningFolds();
@@ -84,7 +87,7 @@ final class Replicas {
   }
 
   long heapBytes() {
-    return heapBytes;
+    return heapBytes - pool.savedBytes();
   }
 
   long heapBytesMax() {
@@ -206,6 +209,7 @@ final class Replicas {
 
   private void forget(OwnerLog log) {
     heapBytes -= log.heapBytes();
+    log.records().forEach(pool::release);
     logs.remove(log.owner());
     hide(log);
     downSince.remove(log.owner());
@@ -251,7 +255,7 @@ final class Replicas {
 
   private OwnerLog newLog(LogBlock block) {
     String owner = block.owner();
-    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // precedes every generation
+    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0), pool); // precedes every generation
     log.listener(
         (before, after) -> {
           if (isShown(log)) {
@@ -273,17 +277,26 @@ final class Replicas {
             || base.sizeWith(block) > config.ownerRecordsMax() + CatalogLimits.TOMBSTONES)) {
       return null;
     }
-    OwnerLog.Decoded decoded = base.decode(block, FairBudget.room(0, 0, config.replicasHeapMax()));
+    OwnerLog.Decoded decoded = base.decode(block, this::makeRoomToDecode);
     if (decoded == null) {
       return null;
     }
     long held = log == null ? 0 : log.heapBytes();
-    return makeRoom(held, base.heapBytes() + decoded.heapGrowth() - held) ? decoded.block() : null;
+    long more = base.heapBytes() + decoded.heapGrowth() - held;
+    return makeRoom(() -> more <= FairBudget.room(held, heapBytes(), heapBytesMax()))
+        ? decoded.block()
+        : null;
   }
 
-  /** Makes room for an owner at the cost of logs that are hidden anyway. */
-  private boolean makeRoom(long held, long more) {
-    while (more > FairBudget.room(held, heapBytes, config.replicasHeapMax())) {
+  /** New records must fit beside those that they replace, whose parts may have other holders. */
+  private boolean makeRoomToDecode(long bytes) {
+    return bytes <= FairBudget.room(0, 0, heapBytesMax())
+        && makeRoom(() -> heapBytes() + bytes <= heapBytesMax());
+  }
+
+  /** Makes room at the cost of logs that are hidden anyway. */
+  private boolean makeRoom(BooleanSupplier isEnough) {
+    while (!isEnough.getAsBoolean()) {
       if (downSince.isEmpty()) {
         return false;
       }

@@ -25,7 +25,7 @@ class CatalogBoundsTest {
   /** Three records of {@link #padded} fit, and a fourth does not. */
   private static final int THREE = 20_000;
 
-  /** One owner can have three such records in memory. Beside two, another owner can have two. */
+  /** One owner can have three such records in memory, but not beside two of another owner. */
   private static final int HEAP_FOR_THREE = 84_000;
 
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
@@ -326,7 +326,7 @@ class CatalogBoundsTest {
           .register(
               ServiceInstance.builder("s" + i)
                   .port(0)
-                  .tags(Collections.nCopies(1_000, "a"))
+                  .tags(Collections.nCopies(1_000, Character.toString('a' + i)))
                   .build());
       cluster.runFor(Duration.ofSeconds(1));
     }
@@ -372,6 +372,21 @@ class CatalogBoundsTest {
 
     cluster.runFor(SETTLED);
     assertThat(catalog.snapshot().freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_catalog_of_many_messages_is_fetched_one_after_the_other_without_waiting_for_digests() {
+    cluster.startMany(6);
+    cluster.running().forEach(owner -> registerBig(owner, 100));
+    cluster.runFor(SETTLED);
+
+    Node joiner = cluster.start("joiner", 0, true, VirtualCatalogs.CONFIG);
+    cluster.announce(joiner);
+    joiner.catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofMillis(240));
+
+    assertThat(joiner.showing()).isEqualTo(600);
+    assertThat(joiner.catalog.isCatchingUp()).isFalse();
   }
 
   /** Returns a peer that shows the owner's service web, and has no room for its further changes. */
@@ -442,7 +457,7 @@ class CatalogBoundsTest {
         .port(0)
         .id(service)
         .node("n1")
-        .meta(Map.of("padding", "x".repeat(bytes)))
+        .meta(Map.of("padding", service.repeat(bytes).substring(0, bytes)))
         .build();
   }
 

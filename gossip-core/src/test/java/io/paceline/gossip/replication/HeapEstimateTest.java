@@ -13,10 +13,13 @@ import io.paceline.testing.Promise;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,31 +51,50 @@ class HeapEstimateTest {
   @MethodSource("shapes")
   @Promise("L8")
   void the_estimate_is_close_to_the_measured_size(ServiceInstance.Builder shape) {
+    assertEstimate(null, FILLED_BYTES, i -> shape.service("service-" + i).build());
+  }
+
+  @Test
+  @Promise("L8")
+  void instances_that_share_their_parts_are_charged_what_they_take() {
+    long each = assertEstimate(new RecordPool(), FILLED_BYTES / 2, RecordPoolTest::pod);
+
+    assertThat(each).isLessThan(750);
+  }
+
+  /** Fills a log and a catalog, and returns the charge for each instance. */
+  private static long assertEstimate(
+      @Nullable RecordPool pool, long bytes, IntFunction<ServiceInstance> instances) {
     SnapshotBuilder catalog = new SnapshotBuilder();
-    OwnerLog log = new OwnerLog(NODE.name(), new LogId(1, 1));
+    OwnerLog log = new OwnerLog(NODE.name(), new LogId(1, 1), pool);
     long before = usedBytes();
 
-    while (log.heapBytes() < FILLED_BYTES) {
-      String id = "service-" + log.size();
-      Bytes body = RecordCodec.encode(shape.service(id).build());
+    long charged = 0;
+    while (charged < bytes) {
+      Bytes body = RecordCodec.encode(instances.apply(log.size()));
       long version = log.size() + 1L;
-      List<CatalogRecord> record = List.of(new CatalogRecord(id, version, body, null));
+      List<CatalogRecord> record = List.of(new CatalogRecord("i" + version, version, body, null));
       log.merge(new LogBlock(log.owner(), log.logId(), 0, version - 1, version, false, record));
+      charged = log.heapBytes() - (pool == null ? 0 : pool.savedBytes());
     }
     log.instances().forEach(instance -> catalog.put(ServiceEntry.of(instance, NODE)));
     catalog.snapshot();
 
     double measured = usedBytes() - before;
-    assertThat(measured / log.heapBytes()).isBetween(0.5, 1.1);
-    assertThat(catalog.snapshot().services()).hasSize(log.size()); // and keeps both reachable
+    assertThat(measured / charged).isBetween(0.5, 1.1);
+    assertThat(catalog.snapshot().services()).isNotEmpty(); // and keeps the catalog reachable
+    return charged / log.size();
   }
 
   private static ServiceInstance.Builder service() {
     return ServiceInstance.builder("web").port(0);
   }
 
+  /** The serial collector leaves some garbage in place, except in each fourth collection. */
   private static long usedBytes() {
-    System.gc();
+    for (int i = 0; i < 4; i++) {
+      System.gc();
+    }
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 }

@@ -9,11 +9,13 @@ import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ public final class OverviewApi {
    * after every change.
    */
   private static final int CAUSES_MAX = 32;
+
+  /** The threshold of the alert PacelineCatalogAlmostFull. */
+  private static final int ALMOST_FULL_PERCENT = 70;
 
   private final GossipNode node;
   private final CatalogFront catalog;
@@ -65,7 +70,7 @@ public final class OverviewApi {
         call ->
             loadDownServices()
                 .thenCompose(loaded -> failures())
-                .thenCombine(node.problems(), this::overview)
+                .thenCombine(allProblems(), this::overview)
                 .thenApply(overview -> HttpReply.json(call, overview)));
   }
 
@@ -111,14 +116,43 @@ public final class OverviewApi {
   private record ChangeJson(
       String what, String service, @SerializedName("ID") String id, String node, String time) {}
 
-  private Overview overview(List<FailureJson> failures, List<String> gossipProblems) {
+  private CompletableFuture<List<String>> allProblems() {
+    return node.problems()
+        .thenCombine(
+            node.metrics(),
+            (ofGossip, metrics) ->
+                Stream.of(ofGossip, problems.get(), memoryProblem(metrics).stream().toList())
+                    .flatMap(List::stream)
+                    .toList());
+  }
+
+  /** Returns a warning if the catalog is almost full. */
+  private static Optional<String> memoryProblem(List<Metric> metrics) {
+    long percent =
+        100 * catalogBytes(metrics, "used") / Math.max(1, catalogBytes(metrics, "limit"));
+    return percent < ALMOST_FULL_PERCENT
+        ? Optional.empty()
+        : Optional.of("the catalog uses " + percent + " % of its memory; give the agent more");
+  }
+
+  private static long catalogBytes(List<Metric> metrics, String kind) {
+    return metrics.stream()
+        .filter(
+            metric ->
+                metric.name().equals("paceline.catalog.memory.bytes")
+                    && metric.tags().containsValue(kind))
+        .mapToLong(Metric::value)
+        .sum();
+  }
+
+  private Overview overview(List<FailureJson> failures, List<String> allProblems) {
     CatalogSnapshot snapshot = catalog.snapshot();
     Freshness freshness = snapshot.sourceFreshness();
     return new Overview(
         dnsDomain,
         encrypted,
         new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
-        Stream.concat(gossipProblems.stream(), problems.get().stream()).toList(),
+        allProblems,
         failures,
         history.down().stream()
             .filter(one -> snapshot.service(one.service()).isAbsent()) // Consul may have one

@@ -115,17 +115,20 @@ final class HeapLimitsIT {
     assertThat(accepted).isBetween(10, 100);
   }
 
-  /** Each owner gets half of what the others have left. */
+  /** Each owner gets at most half of what the others have left. */
   private void fillReplicas() throws IOException {
-    for (int owner = 0, services = 70; owner < 5; owner++, services = services / 2 + 3) {
+    for (int owner = 0; owner < 5; owner++) {
       String name = "owner-" + owner;
       GossipNode peer = start(GossipConfig.local(name).keyring(keyring).seeds(agent.gossip()));
-      offer(peer, services);
+      offer(peer, 90);
       await()
           .atMost(PATIENCE)
           .until(() -> get("/v1/catalog/nodes").content().toString().contains(name));
     }
     awaitLog("catalog limit reached");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> get("/v1/paceline/overview").content().toString().contains("% of its memory"));
   }
 
   private void fillImports() throws IOException {
@@ -260,8 +263,10 @@ final class HeapLimitsIT {
 
   private static void offer(GossipNode node, int services) {
     for (int i = 0; i < services; i++) {
+      List<String> tags = new ArrayList<>(TAGS);
+      tags.set(0, node.name() + i); // equal lists would be stored once
       node.registry()
-          .register(ServiceInstance.builder(node.name() + i).port(0).tags(TAGS).build())
+          .register(ServiceInstance.builder(node.name() + i).port(0).tags(tags).build())
           .join();
     }
   }
