@@ -11,6 +11,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ public final class ConvergedStart implements Engines {
   /** Null after the start: a node that starts later has to join. */
   private @Nullable PreloadedMembers members;
 
+  private boolean authenticated;
+
   ConvergedStart() {}
 
   /** A simulation of that many running nodes, named n0, n1 and so on, that know each other. */
@@ -33,11 +36,24 @@ public final class ConvergedStart implements Engines {
     return simulation;
   }
 
+  /**
+   * A simulation of running nodes with these names, which trust each other as if they had a key.
+   */
+  public static Simulation authenticated(long seed, SimulationOptions options, List<String> names) {
+    ConvergedStart start = new ConvergedStart();
+    start.authenticated = true;
+    Simulation simulation = new Simulation(seed, options, start);
+    start.run(simulation, names);
+    return simulation;
+  }
+
   /** Adds and starts that many nodes to a simulation that has this for its engines. */
   void run(Simulation simulation, int nodes) {
-    for (int i = 0; i < nodes; i++) {
-      simulation.addNode("n" + i);
-    }
+    run(simulation, IntStream.range(0, nodes).mapToObj(i -> "n" + i).toList());
+  }
+
+  private void run(Simulation simulation, List<String> names) {
+    names.forEach(simulation::addNode);
     members =
         new PreloadedMembers(simulation.nodes().stream().map(ConvergedStart::member).toList());
     simulation.nodes().forEach(node -> node.start(List.of()));
@@ -52,10 +68,11 @@ public final class ConvergedStart implements Engines {
   @Override
   public GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
+    EngineConfig config =
+        Engines.config(simulation, node, lastEpoch).authenticated(authenticated).build();
     if (members == null) {
-      return Engines.production(simulation, node, lastEpoch, random, outbox);
+      return Engines.layered(simulation, config, random, outbox);
     }
-    EngineConfig config = Engines.config(simulation, node, lastEpoch).build();
     return members.newEngine(config, new Sizer(simulation.network().wire()), random, outbox);
   }
 }

@@ -76,7 +76,7 @@ final class VirtualNetwork {
 
   /** Sends one packet: it arrives once, twice, late or never. */
   void send(VirtualNode from, PeerAddress address, List<Message> parts, boolean checksum) {
-    meters.forEach(meter -> meter.onPacket(parts));
+    meters.forEach(meter -> meter.onPacket(from, parts));
     VirtualNode to = byAddress.get(address);
     if (to == null || !reachability.connects(from.index(), to.index(), Transport.UDP)) {
       return;

@@ -94,7 +94,7 @@ final class VirtualStream {
   }
 
   void open(Message first) {
-    simulation.network().meters().forEach(meter -> meter.onOpened(first));
+    simulation.network().meters().forEach(meter -> meter.onOpened(opener.node, first));
     simulation.after(
         simulation.options().swim().pushPull().streamTimeout().toNanos(), this::expire);
     VirtualNode to = target;
@@ -143,7 +143,7 @@ final class VirtualStream {
     if (!end.kept) {
       end.shut();
     }
-    simulation.network().meters().forEach(meter -> meter.onStream(message));
+    simulation.network().meters().forEach(meter -> meter.onStream(end.node, message));
     if (breaks == BreakPoint.BEFORE_REPLY) {
       simulation.after(random.exponential(BREAK_NANOS), () -> end(CloseReason.IO_ERROR));
       return;
