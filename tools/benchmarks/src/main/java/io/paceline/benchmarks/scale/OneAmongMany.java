@@ -79,7 +79,7 @@ public final class OneAmongMany {
         members,
         phase,
         percent,
-        heapBytes() / 1e6,
+        heapBytes(agent, standIns) / 1e6,
         (standIns.packetsReceived() - packets) * 1e9 / elapsed,
         standIns.pushPulls() - pushPulls);
   }
@@ -108,7 +108,7 @@ public final class OneAmongMany {
   }
 
   /** The histogram collects first, and ends with the total size. Probes are answered meanwhile. */
-  private long heapBytes() throws IOException, WireFormatException {
+  static long heapBytes(Process agent, StandIns standIns) throws IOException, WireFormatException {
     Path histogram = Files.createTempFile("histogram", ".txt");
     try {
       Process jcmd =

@@ -16,6 +16,7 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Vector;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.wire.PacketCodec;
@@ -25,6 +26,7 @@ import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireLimits;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,16 +42,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The peers of one agent, each with its own loopback address, but without an engine. They ack its
- * pings, answer its push/pulls, refute its suspicions, and ignore its other broadcasts and catalog
- * digests. One thread owns them.
+ * pings, answer its push/pulls, refute its suspicions, and ignore its other broadcasts. One thread
+ * owns them.
  */
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
-  private static final Bytes META = LayeredEngine.meta(Map.of("dc", "dc1", "role", "web"));
+  private static final Bytes META =
+      LayeredEngine.meta(Map.of("dc", "dc1", CatalogProtocol.AGENT_TAG, "1"));
   private static final Bytes COORDINATE =
       SerfCodec.encodeCoordinate(new Coordinate(Vector.of(new double[8]), 1, 0, 1e-4));
 
@@ -61,6 +65,7 @@ final class StandIns implements AutoCloseable {
   private final List<PushPullNode> members = new ArrayList<>();
   private final List<DatagramChannel> sockets = new ArrayList<>();
   private final InetSocketAddress agent;
+  private Consumer<Bytes> catalog = body -> {};
   private int named;
   private long packetsReceived;
   private long pushPulls;
@@ -86,7 +91,7 @@ final class StandIns implements AutoCloseable {
   }
 
   private PushPullNode newMember(PeerAddress address) {
-    return member("stand-in-" + named++, address, 1);
+    return member(SampleFleet.pod(named++), address, 1);
   }
 
   private static PushPullNode member(String name, PeerAddress address, long incarnation) {
@@ -95,6 +100,37 @@ final class StandIns implements AutoCloseable {
 
   PeerAddress seed() {
     return members.get(0).address();
+  }
+
+  List<PushPullNode> members() {
+    return List.copyOf(members);
+  }
+
+  /** Sets the receiver of the agent's catalog messages, which are ignored by default. */
+  void catalog(Consumer<Bytes> receiver) {
+    catalog = receiver;
+  }
+
+  /** Sends the agent a catalog message, by stream if it must be reliable. */
+  void sendCatalog(Bytes body, boolean reliable) {
+    Message message = new Message.UserMessage(body);
+    try {
+      if (reliable) {
+        try (Socket socket = new Socket(agent.getAddress(), agent.getPort())) {
+          socket.getOutputStream().write(streams.encode(message, true));
+        }
+      } else {
+        send(sockets.get(0), message);
+      }
+    } catch (IOException e) {
+      System.err.println("could not send a catalog message; the agent has to ask again: " + e);
+    }
+  }
+
+  private void onUserMessage(Bytes body) {
+    if (body.at(0) == CatalogProtocol.FIRST_BYTE) {
+      catalog.accept(body);
+    }
   }
 
   long packetsReceived() {
@@ -187,6 +223,8 @@ final class StandIns implements AutoCloseable {
         send(socket, new Ack(ping.seqNo(), COORDINATE));
       } else if (part instanceof Suspect suspect) {
         refute(suspect);
+      } else if (part instanceof Message.UserMessage user) {
+        onUserMessage(user.body());
       }
     }
   }
@@ -219,6 +257,8 @@ final class StandIns implements AutoCloseable {
       } else if (request instanceof PushPull) {
         socket.getOutputStream().write(streams.encode(state(), false));
         pushPulls++;
+      } else if (request instanceof Message.UserMessage user) {
+        onUserMessage(user.body());
       }
     }
   }

@@ -1,0 +1,145 @@
+package io.paceline.benchmarks.scale;
+
+import com.google.gson.JsonParser;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.wire.WireFormatException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/** Measures a real agent with the instances of 1,000 nodes. */
+final class CatalogMemory {
+  private static final int OWNERS = 1_000;
+  private static final String IP = "127.127.0.1";
+  private static final int GOSSIP_PORT = 17_946;
+  private static final int HTTP_PORT = 18_500;
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration SETTLE = Duration.ofSeconds(3);
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  /**
+   * What an agent has needed from its start until it was ready, and its memory after some reads.
+   */
+  record Joined(Duration time, Duration cpu, long peakBytes, long heapBytes, long chargedBytes) {}
+
+  private CatalogMemory() {}
+
+  /** Lets an agent join, with the launcher's options and the heap that it gets in the chart. */
+  static Joined ofAgent(int instances) throws IOException, WireFormatException {
+    InetSocketAddress address = new InetSocketAddress(IP, GOSSIP_PORT);
+    try (StandIns standIns = new StandIns(OWNERS + 1, address)) {
+      StandInCatalog.attach(standIns, instances / OWNERS, "agent", PeerAddress.of(address));
+      long start = System.nanoTime();
+      Process agent =
+          start(
+              "java",
+              "@deploy/launcher/jvm.options",
+              "-XX:MaxRAM=256m",
+              "-jar",
+              "sidecar/target/paceline.jar",
+              "agent",
+              "--node=agent",
+              "--bind=" + IP + ":" + GOSSIP_PORT,
+              "--http=" + IP + ":" + HTTP_PORT,
+              "--dns=" + IP + ":0",
+              "--join=" + standIns.seed());
+      try {
+        read("/readyz", standIns);
+        Duration time = Duration.ofNanos(System.nanoTime() - start);
+        Duration cpu = agent.info().totalCpuDuration().orElseThrow();
+        standIns.serveUntil(System.nanoTime() + SETTLE.toNanos());
+        long heapBytes = OneAmongMany.heapBytes(agent, standIns);
+        requireAll(instances, read("/v1/catalog/services", standIns));
+        String metrics = read("/metrics", standIns);
+        if (number(metrics, "paceline_catalog_freshness.*\"current\".*") != 1) {
+          throw new IllegalStateException("the agent's catalog is not current");
+        }
+        long charged = number(metrics, "paceline_catalog_memory_bytes.*\"used\".*");
+        return new Joined(time, cpu, peakBytes(agent), heapBytes, charged);
+      } finally {
+        agent.destroyForcibly().onExit().join();
+      }
+    }
+  }
+
+  private static void requireAll(int instances, String services) {
+    long listed =
+        JsonParser.parseString(services).getAsJsonObject().keySet().stream()
+            .filter(name -> name.startsWith("service-"))
+            .count();
+    if (listed != instances / 10) {
+      throw new IllegalStateException(listed + " services for " + instances + " instances");
+    }
+  }
+
+  /** Repeats a request until it succeeds. The stand-ins answer the agent meanwhile. */
+  private static String read(String path, StandIns standIns)
+      throws IOException, WireFormatException {
+    for (long start = System.nanoTime(); ; requirePatience(start, path)) {
+      CompletableFuture<Optional<String>> body = send(request(path));
+      do {
+        standIns.serveUntil(System.nanoTime() + POLL.toNanos());
+      } while (!body.isDone());
+      if (body.join().isPresent()) {
+        return body.join().orElseThrow();
+      }
+    }
+  }
+
+  private static void requirePatience(long startNanos, String what) throws IOException {
+    if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
+      throw new IOException(what + " did not succeed within " + PATIENCE);
+    }
+  }
+
+  private static HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://" + IP + ":" + HTTP_PORT + path))
+        .timeout(PATIENCE);
+  }
+
+  /** The body is absent unless the status is 200. */
+  private static CompletableFuture<Optional<String>> send(HttpRequest.Builder request) {
+    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        .handle(
+            (response, failure) ->
+                Optional.ofNullable(response)
+                    .filter(it -> it.statusCode() == 200)
+                    .map(HttpResponse::body));
+  }
+
+  private static Process start(String... command) throws IOException {
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    return process;
+  }
+
+  private static long peakBytes(Process process) throws IOException {
+    return 1024 * number(Files.readString(Path.of("/proc/" + process.pid() + "/status")), "VmHWM:");
+  }
+
+  private static long number(String text, String label) {
+    return (long)
+        Double.parseDouble(
+            Pattern.compile(label + "\\s+(\\d\\S*)")
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+  }
+}

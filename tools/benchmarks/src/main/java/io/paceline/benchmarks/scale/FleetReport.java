@@ -1,0 +1,70 @@
+package io.paceline.benchmarks.scale;
+
+import static io.paceline.simulator.report.MarkdownTable.number;
+
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.simulator.scale.FleetRun;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Prints the figures of docs/explanation/scale.md. See {@code tools/benchmarks/scale/fleet}. */
+public final class FleetReport {
+  private static final long SEED = 1;
+  private static final double MIB = 1 << 20;
+
+  private FleetReport() {}
+
+  /** Arguments: parts such as {@code drain=1000}. */
+  public static void main(String[] arguments)
+      throws IOException, InterruptedException, WireFormatException {
+    for (String part : arguments) {
+      if (!part.matches("[a-z]+=[1-9]\\d+")) {
+        throw new IllegalArgumentException("expected PART=SIZE with a size from 10, got " + part);
+      }
+      int size = Integer.parseInt(part.substring(part.indexOf('=') + 1));
+      String result =
+          switch (part.substring(0, part.indexOf('='))) {
+            case "memory" -> memory(size);
+            case "rollout" -> text(new FleetRun(SEED, size).rollout(1));
+            case "sockets" -> text(SocketRollout.run(size));
+            case "drain" ->
+                "the owner sent "
+                    + number(new FleetRun(SEED, size).drainBytes(30) / 1e6, 2)
+                    + " MB";
+            case "former" ->
+                number(new FleetRun(SEED, 5).idleGrowth(size), 2) + " times the idle traffic";
+            case "change" ->
+                number(LargeService.cpuPerChange(size).toNanos() / 1e6, 2) + " ms of CPU time";
+            default -> throw new IllegalArgumentException("unknown part " + part);
+          };
+      System.out.println(part + ": " + result);
+    }
+  }
+
+  private static String memory(int instances) throws IOException, WireFormatException {
+    if (instances % 5_000 != 0) {
+      throw new IllegalArgumentException("memory needs a multiple of 5000, got " + instances);
+    }
+    CatalogMemory.Joined agent = CatalogMemory.ofAgent(instances);
+    return "ready after %s s and %s s of CPU time; heap %s MiB, charged %s MiB, peak %s MiB"
+        .formatted(
+            seconds(agent.time()),
+            seconds(agent.cpu()),
+            number(agent.heapBytes() / MIB, 1),
+            number(agent.chargedBytes() / MIB, 1),
+            number(agent.peakBytes() / MIB, 0));
+  }
+
+  private static String text(FleetRun.Rollout rollout) {
+    return "%d recorded as failed; slowest stop %s s; views equal after %s s; each sent %s MB"
+        .formatted(
+            rollout.failed(),
+            seconds(rollout.slowestStop()),
+            seconds(rollout.converged()),
+            number(rollout.bytesPerMember() / 1e6, 2));
+  }
+
+  private static String seconds(Duration time) {
+    return number(time.toMillis() / 1e3, 1);
+  }
+}

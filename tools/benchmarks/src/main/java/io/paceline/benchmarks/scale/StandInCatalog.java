@@ -1,0 +1,98 @@
+package io.paceline.benchmarks.scale;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.CatalogOutbox;
+import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.replication.ReplicationConfig;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.simulator.scale.SampleFleet;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/**
+ * Gives {@link StandIns} instances. One real {@link CatalogProtocol} holds the logs of all of them,
+ * and answers whichever of them the agent asks.
+ */
+final class StandInCatalog {
+  private static final long PUBLISHED_NANOS = ReplicationConfig.DEFAULT.epochHold().toNanos();
+
+  private StandInCatalog() {}
+
+  /** The first stand-in owns nothing, and each of the others this many instances. */
+  static void attach(StandIns standIns, int instancesEach, String agent, PeerAddress agentAddress) {
+    List<CatalogPeer> all =
+        standIns.members().stream().map(member -> peer(member.name(), member.address())).toList();
+    int owners = all.size() - 1;
+    CatalogProtocol holder =
+        published(
+            all.get(0),
+            all.get(1),
+            List.of(),
+            (to, body, reliable) -> {
+              if (to.equals(agentAddress)) {
+                standIns.sendCatalog(body, reliable);
+              }
+            });
+    for (int i = 0; i < owners; i++) {
+      List<ServiceInstance> instances =
+          IntStream.iterate(i, number -> number + owners)
+              .limit(instancesEach)
+              .mapToObj(number -> SampleFleet.instance(number).build())
+              .toList();
+      holder.onMemberUp(PUBLISHED_NANOS, all.get(i + 1));
+      published(
+          all.get(i + 1),
+          all.get(0),
+          instances,
+          (to, body, reliable) -> {
+            if (reliable) { // its log, and not its digests
+              holder.onMessage(PUBLISHED_NANOS, null, body);
+            }
+          });
+    }
+    holder.onMemberUp(PUBLISHED_NANOS, peer(agent, agentAddress));
+    long origin = System.nanoTime() - PUBLISHED_NANOS;
+    standIns.catalog(body -> holder.onMessage(System.nanoTime() - origin, null, body));
+  }
+
+  private static CatalogProtocol published(
+      CatalogPeer local, CatalogPeer peer, List<ServiceInstance> instances, Sender sender) {
+    DeadlineQueue timers = new DeadlineQueue();
+    CatalogProtocol catalog =
+        new CatalogProtocol(
+            local.name(), ReplicationConfig.DEFAULT, timers, new SplittableRandom(1), sender);
+    catalog.start(0, 0, 1);
+    instances.forEach(instance -> catalog.register(0, instance));
+    catalog.onMemberUp(0, peer);
+    timers.run(PUBLISHED_NANOS);
+    return catalog;
+  }
+
+  private static CatalogPeer peer(String name, PeerAddress address) {
+    NodeEntry node = NodeEntry.builder(name, address.host(), "dc1").build();
+    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, Suspicion.NONE);
+  }
+
+  private interface Sender extends CatalogOutbox {
+    void carry(PeerAddress to, Bytes body, boolean reliable);
+
+    @Override
+    default void send(PeerAddress to, Bytes body) {
+      carry(to, body, false);
+    }
+
+    @Override
+    default void sendReliable(PeerAddress to, Bytes body) {
+      carry(to, body, true);
+    }
+
+    @Override
+    default void epochChosen(long epoch) {}
+  }
+}
