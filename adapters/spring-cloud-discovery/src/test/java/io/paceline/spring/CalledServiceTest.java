@@ -18,15 +18,13 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
-/**
- * Calls of an application that cannot join, and whose instances have certificates for addresses.
- */
+/** The rules of calls that need other properties than those of the contract. */
 class CalledServiceTest {
   private static ConfigurableApplicationContext caller;
 
   @BeforeAll
   static void start() {
-    caller = run("paceline.join=127.0.0.1:1", "paceline.discovery.verify-instance-address=true");
+    caller = run("paceline.discovery.verify-instance-address=true");
   }
 
   @AfterAll
@@ -36,11 +34,19 @@ class CalledServiceTest {
 
   @Test
   void a_call_says_that_the_catalog_does_not_know_the_service() {
-    assertThatThrownBy(
-            () -> client().build().get().uri("http://billing/").retrieve().toBodilessEntity())
-        .isInstanceOf(ResourceAccessException.class)
-        .hasMessageContaining("the instances of billing are not known")
-        .hasCauseInstanceOf(NoInstanceException.class);
+    try (var unjoined = run("paceline.join=127.0.0.1:1")) {
+      assertThatThrownBy(
+              () ->
+                  client(unjoined)
+                      .build()
+                      .get()
+                      .uri("http://billing/")
+                      .retrieve()
+                      .toBodilessEntity())
+          .isInstanceOf(ResourceAccessException.class)
+          .hasMessageContaining("the instances of billing are not known")
+          .hasCauseInstanceOf(NoInstanceException.class);
+    }
   }
 
   @Test
@@ -62,7 +68,7 @@ class CalledServiceTest {
         certificate.toTrustManagerFactory().getTrustManagers(),
         null);
     RestClient client =
-        client()
+        client(caller)
             .requestFactory(
                 new JdkClientHttpRequestFactory(HttpClient.newBuilder().sslContext(tls).build()))
             .build();
@@ -78,8 +84,8 @@ class CalledServiceTest {
         .hasMessageContaining("be a host name");
   }
 
-  private static RestClient.Builder client() {
-    return caller.getBean("balancedRestClient", RestClient.Builder.class).clone();
+  private static RestClient.Builder client(ConfigurableApplicationContext application) {
+    return application.getBean("balancedRestClient", RestClient.Builder.class).clone();
   }
 
   private static ConfigurableApplicationContext run(String... properties) {
