@@ -1,13 +1,12 @@
 package io.paceline.memory;
 
 /**
- * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). The replicas
- * borrow room that the other shares rarely use. The heap holds them together with either all shares
- * of peers or all shares of clients, and still has room for the program itself.
+ * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Together they
+ * leave room for the program itself, for buffers of a fixed size and for the garbage collector.
  */
 public enum HeapShare {
   /** The services of other members. */
-  REPLICAS(50),
+  REPLICAS(20),
   /** The services of this node, in the registry and in its log. */
   REGISTRATIONS(6),
   /** Members with their tags. */

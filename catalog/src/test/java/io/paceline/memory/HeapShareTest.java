@@ -6,20 +6,15 @@ import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
   @Test
   @Promise("L8")
-  void neither_peers_nor_clients_can_fill_the_last_sixth_of_the_heap_beside_a_full_catalog() {
-    EnumSet<HeapShare> ofClients = EnumSet.range(HeapShare.HTTP_CONNECTIONS, HeapShare.DNS_CACHE);
-    ofClients.add(HeapShare.REGISTRATIONS);
-    EnumSet<HeapShare> ofPeers = EnumSet.complementOf(ofClients);
-    ofClients.add(HeapShare.REPLICAS);
-
-    assertThat(ofPeers.stream().mapToInt(HeapShare::percent).sum()).isLessThanOrEqualTo(83);
-    assertThat(ofClients.stream().mapToInt(HeapShare::percent).sum()).isLessThanOrEqualTo(83);
+  void the_shares_leave_a_sixth_of_the_heap_free() {
+    assertThat(Arrays.stream(HeapShare.values()).mapToInt(HeapShare::percent).sum())
+        .isLessThanOrEqualTo(83);
   }
 
   @Test
