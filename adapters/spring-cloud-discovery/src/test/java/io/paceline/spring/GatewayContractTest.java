@@ -77,7 +77,8 @@ class GatewayContractTest extends SpringContract {
                 "--spring.cloud.gateway.server.webflux.enabled=true",
                 // A refresh for a change of the catalog could overwrite a newer one of the test.
                 "--spring.cloud.gateway.server.webflux.route-refresh-listener.enabled=false",
-                "--server.port=-1");
+                "--server.address=127.0.0.1",
+                "--server.port=0");
     // A gateway runs on Netty, but Spring Boot prefers the Tomcat of the other tests.
     server =
         HttpServer.create()
