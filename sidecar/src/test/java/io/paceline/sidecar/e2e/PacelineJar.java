@@ -15,7 +15,8 @@ final class PacelineJar {
   /** The Java that runs the tests. */
   static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  private static final long COMMAND_SECONDS_MAX = 180;
+  /** Building the launcher takes minutes if other tests share the processors. */
+  private static final long COMMAND_SECONDS_MAX = 600;
   private static final List<String> JVM_OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
