@@ -110,14 +110,14 @@ async function live() {
   }
 }
 
-/** Announces an event to screen readers. */
+/** Announces alarms to screen readers. They stay until the next alarm. */
 function announce(events) {
   const seen = new Set(events.filter(({ name }) => name === 'happened').map(({ data }) => data.Number));
-  if (!events.some(({ name }) => name === 'ready')) {
-    show(
-      announcements,
-      cluster.history.filter((one) => seen.has(one.number) && isAlarm(one)).map((one) => el('p', {}, sentence(one))),
-    );
+  const alarms = cluster.history.filter((one) => seen.has(one.number) && isAlarm(one));
+  if (alarms.length > 0 && !events.some(({ name }) => name === 'ready')) {
+    // New elements, so that an alarm is read out even if it repeats the last one.
+    announcements.replaceChildren();
+    show(announcements, alarms.map((one) => el('p', {}, sentence(one))));
   }
 }
 

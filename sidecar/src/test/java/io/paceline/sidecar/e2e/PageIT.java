@@ -66,8 +66,8 @@ class PageIT {
     }
     browser.awaitText("main", text -> text.contains("Lost with its") && text.contains("1 of 2"));
     assertThat(browser.text(".names")).doesNotContain("undefined");
-    assertThat(browser.text("#connection")).endsWith("a in dc1");
-    assertThat(browser.text("#announcements")).contains("b failed"); // is read out
+    browser.awaitText("#connection", text -> text.endsWith("a in dc1"));
+    browser.awaitText("#announcements", text -> text.contains("b failed")); // is read out
     browser.go("#/");
     browser.awaitText(".troubles", text -> text.startsWith("b failed; 1 service has lost an"));
     browser.go("#/members/b");
@@ -75,7 +75,7 @@ class PageIT {
         "main", text -> text.contains("declared dead") && text.contains("b failed: "));
     browser.go("#/history");
     browser.awaitText("main", text -> text.contains("b joined") && text.contains("b failed"));
-    assertThat(browser.text("main")).contains("web (web-2) was registered on b");
+    browser.awaitText("main", text -> text.contains("web (web-2) was registered on b"));
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
     browser.awaitText("h1", "All is well"::equals);
