@@ -17,6 +17,7 @@ final class PacelineJar {
 
   /** Building the launcher takes minutes if other tests share the processors. */
   private static final long COMMAND_SECONDS_MAX = 600;
+
   private static final List<String> JVM_OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
