@@ -15,8 +15,11 @@ import java.util.regex.Pattern;
 /** One request, read whole and decoded. */
 @AutoValue
 public abstract class HttpCall {
-  /** The ID of a session or of a prepared query grants access, so it is not logged. */
-  private static final Pattern SECRET_ID = Pattern.compile("^(/v1/session/[^/]*/|/v1/query/).+");
+  /**
+   * The ID of a session, a prepared query or a legacy ACL token grants access, so it is not logged.
+   */
+  private static final Pattern SECRET_ID =
+      Pattern.compile("^(/v1/(?:session|acl)/[^/]*/|/v1/query/).+");
 
   HttpCall() {}
 

@@ -29,4 +29,10 @@ class PassThroughTest {
 
     assertThat(client.audited).containsExactly("PUT /v1/session/destroy/... (failed)");
   }
+
+  @Test
+  void a_token_in_the_path_of_consuls_legacy_api_is_not_logged() {
+    assertThat(new TestClient("read").call("GET", "/v1/acl/info/secret", ""))
+        .hasToString("GET /v1/acl/info/...");
+  }
 }
