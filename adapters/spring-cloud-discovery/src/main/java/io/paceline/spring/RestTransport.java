@@ -39,6 +39,8 @@ final class RestTransport implements ClientHttpRequestExecution {
    * the attempt runs through Spring's own chain. It is then retried in fewer cases, never in more.
    */
 
+  private static final String REACTOR_REQUEST = "ReactorClientHttpRequest";
+
   private final ClientHttpRequestFactory factory;
   private final ChosenInstance chosen;
   private final CallAttempt attempt;
@@ -127,9 +129,23 @@ final class RestTransport implements ClientHttpRequestExecution {
       read(transport, HttpURLConnection.class)
           .filter(connection -> connection.getConnectTimeout() == 0)
           .ifPresent(it -> it.setConnectTimeout((int) HttpAttempts.CONNECT_TIMEOUT.toMillis()));
+      if (isBodyWatched && transport.getClass().getSimpleName().equals(REACTOR_REQUEST)) {
+        isBodyWatched = markSentWithHeaders(transport);
+      }
       HttpAttempts.handOver(attempt, request.getMethod().name(), isBodyWatched);
     }
     return sent.execute();
+  }
+
+  /**
+   * Reactor Netty reads the body on another thread, so an instance may respond to the headers
+   * before then. Returns false if the request's client could not be replaced.
+   */
+  private boolean markSentWithHeaders(ClientHttpRequest request) {
+    return replace(
+        request,
+        reactor.netty.http.client.HttpClient.class,
+        client -> client.doOnRequest((headers, connection) -> attempt.markSent()));
   }
 
   private static ClientHttpRequest withoutBuffering(ClientHttpRequest request) {
@@ -146,7 +162,7 @@ final class RestTransport implements ClientHttpRequestExecution {
     }
     return switch (request.getClass().getSimpleName()) {
       case "HttpComponentsClientHttpRequest" -> ApacheTls.install(request, name);
-      case "ReactorClientHttpRequest" ->
+      case REACTOR_REQUEST ->
           replace(
               request,
               reactor.netty.http.client.HttpClient.class,
