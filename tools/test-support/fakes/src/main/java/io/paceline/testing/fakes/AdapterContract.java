@@ -388,6 +388,7 @@ public abstract class AdapterContract {
     a.freeze();
     Future<String> call = send(request());
     until(() -> a.bodies().size() == 2);
+    assertThat(a.isAbandoned()).isFalse();
     call.cancel(true);
     until(a::isAbandoned);
     a.recover();

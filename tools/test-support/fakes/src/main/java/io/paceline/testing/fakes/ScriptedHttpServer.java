@@ -33,6 +33,7 @@ public final class ScriptedHttpServer implements InstanceServer {
   private final List<Thread> readers = new CopyOnWriteArrayList<>();
   private final List<Received> received = new ArrayList<>();
   private final Set<Socket> used = new HashSet<>();
+  private final Set<Socket> unanswered = new HashSet<>();
   private volatile Function<Received, String> script;
 
   /** Listens on a free port of the address. */
@@ -73,19 +74,15 @@ public final class ScriptedHttpServer implements InstanceServer {
         .toList();
   }
 
+  /** Other connections may stay open: a client's pool can hold more than it has needed at once. */
   @Override
-  public boolean isAbandoned() {
-    return open() == 0;
+  public synchronized boolean isAbandoned() {
+    return unanswered.stream().allMatch(Socket::isClosed);
   }
 
   @Override
   public synchronized int accepted() {
     return used.size();
-  }
-
-  /** How many connections are open. */
-  public long open() {
-    return connections.stream().filter(socket -> !socket.isClosed()).count();
   }
 
   /** Sets the bytes that are written after each request. */
@@ -162,7 +159,11 @@ public final class ScriptedHttpServer implements InstanceServer {
   private synchronized void handle(Received request, Socket socket) throws IOException {
     received.add(request);
     used.add(socket);
-    socket.getOutputStream().write(script.apply(request).getBytes(US_ASCII));
+    String response = script.apply(request);
+    if (response.isEmpty()) {
+      unanswered.add(socket);
+    }
+    socket.getOutputStream().write(response.getBytes(US_ASCII));
   }
 
   private static Received read(String first, BufferedReader in) throws IOException {
