@@ -2,10 +2,14 @@ package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.selection.ServiceHosts;
 import java.util.concurrent.CompletableFuture;
 
-/** The choosers that all clients of an application share, and their catalog. */
-record CalledServices(ServiceCatalog catalog, ServiceChoosers choosers) {
+/**
+ * The choosers that all clients of an application share, their catalog, and the domains of
+ * services.
+ */
+record CalledServices(ServiceCatalog catalog, ServiceChoosers choosers, ServiceHosts hosts) {
   /** Completes at once, unless the service has no instance and the catalog expects an answer. */
   CompletableFuture<Void> loaded(String service) {
     return choosers.loaded(service, catalog);

@@ -19,11 +19,11 @@ import org.jboss.resteasy.reactive.client.spi.ResteasyReactiveClientRequestFilte
  * neither of a timeout nor of a broken connection, and does not show it the request.
  */
 final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
-  /** Just before Stork's filter, which ignores a request that already has its address. */
+  /** Just before Stork's filter, which ignores a request with the scheme http or https. */
   static final int PRIORITY = Priorities.AUTHENTICATION - 1;
 
   private final Supplier<CalledServices> services;
-  private final RecentResponses responses = new RecentResponses();
+  private final RequestConnector connector = new RequestConnector();
 
   ChooserFilter(Supplier<CalledServices> services) {
     this.services = services;
@@ -32,13 +32,19 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
   @Override
   public void filter(ResteasyReactiveClientRequestContext request) {
     serviceOf(request.getUri())
-        .ifPresent(
-            service ->
-                new QuarkusCall((ClientRequestContextImpl) request, responses)
-                    .start(services.get(), service));
+        .ifPresent(service -> take((ClientRequestContextImpl) request, service));
   }
 
-  private static Optional<String> serviceOf(URI uri) {
+  private void take(ClientRequestContextImpl request, String service) {
+    URI uri = request.getUri();
+    String scheme = uri.getScheme().equals("storks") ? "https:" : "http:";
+    request.setUri(URI.create(scheme + uri.getRawSchemeSpecificPart()));
+    connector.replace(
+        request.getRestClientRequestContext(),
+        new QuarkusCall(request, services.get(), service)::connect);
+  }
+
+  private Optional<String> serviceOf(URI uri) {
     if (uri.getScheme() == null
         || !uri.getScheme().startsWith(Stork.STORK)
         || uri.getHost() == null) {
@@ -46,7 +52,7 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
     }
     Service configured = Stork.getInstance().getServices().get(uri.getHost());
     if (configured == null) {
-      return Optional.of(uri.getHost());
+      return Optional.of(services.get().hosts().serviceOf(uri.getHost()).orElse(uri.getHost()));
     }
     return configured.getServiceDiscovery() instanceof StorkDiscovery discovery
             && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer // the default

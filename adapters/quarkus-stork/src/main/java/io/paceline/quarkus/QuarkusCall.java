@@ -1,18 +1,19 @@
 package io.paceline.quarkus;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Routing;
-import io.paceline.concurrent.SharedThreads;
-import io.vertx.core.Vertx;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
 import jakarta.ws.rs.ProcessingException;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.URI;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jboss.resteasy.reactive.client.impl.ClientRequestContextImpl;
@@ -21,107 +22,121 @@ import org.jboss.resteasy.reactive.client.spi.ClientRestHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of Quarkus's REST client to a service. The client cannot send a request a second time,
- * so the call moves only beforehand: an instance that has not responded recently is probed first.
- * No method blocks an event loop.
+ * One call of Quarkus's REST client to a service. Vert.x returns a request when its connection and
+ * TLS handshake are complete, and before anything is written. Until then, the call can move to
+ * another instance. No method blocks an event loop.
  */
 final class QuarkusCall {
-  private static final long CANCELLATION_CHECK_MILLIS = 1_000;
-
   private final ClientRequestContextImpl request;
   private final RestClientRequestContext exchange;
-  private final RecentResponses responses;
+  private final HttpClient client;
+  private final String host;
+  private final CalledServices services;
+  private final String service;
 
-  QuarkusCall(ClientRequestContextImpl request, RecentResponses responses) {
+  QuarkusCall(ClientRequestContextImpl request, CalledServices services, String service) {
     this.request = request;
     this.exchange = request.getRestClientRequestContext();
-    this.responses = responses;
+    this.client = exchange.getHttpClient();
+    this.host = request.getUri().getHost();
+    this.services = services;
+    this.service = service;
   }
 
-  /** Suspends the request until it has an instance. */
-  void start(CalledServices services, String service) {
-    request.suspend();
-    services
-        .loaded(service)
-        .thenApply(done -> begin(services, service))
-        .thenCompose(
-            first ->
-                responses.contains(first.entry())
-                    ? CompletableFuture.completedFuture(first)
-                    : CompletableFuture.supplyAsync(() -> reachable(first), SharedThreads.EXECUTOR))
-        .thenAccept(this::direct)
-        .whenComplete((done, failure) -> resume(failure));
+  /**
+   * Gives the sender a request that is connected to an instance, or the reason why there is none.
+   */
+  void connect(RequestOptions options, Handler<AsyncResult<HttpClientRequest>> sender) {
+    if (!host.equals(options.getHost())) { // a later filter has sent the call elsewhere
+      client.request(options).onComplete(sender);
+      return;
+    }
+    onEventLoop(services.loaded(service))
+        .compose(done -> begin())
+        .compose(attempt -> connectOrRetry(attempt, options))
+        .onFailure(failure -> sender.handle(Future.failedFuture(failure)))
+        .onSuccess(connected -> send(connected, sender));
   }
 
-  private CallAttempt begin(CalledServices services, String service) {
+  private Future<CallAttempt> begin() {
     Routing routing =
         request.getProperty(Routing.class.getName()) instanceof Routing own ? own : Routing.DEFAULT;
     try {
-      return services.choosers().begin(service, routing);
+      return Future.succeededFuture(services.choosers().begin(service, routing));
     } catch (IOException e) {
-      throw new ProcessingException(e);
+      return Future.failedFuture(e);
     }
   }
 
-  private static CallAttempt reachable(CallAttempt first) {
-    CallAttempt attempt = first;
-    while (true) {
-      try {
-        attempt.handOverWithoutRetry();
-        return attempt;
-      } catch (ConnectException e) {
-        attempt = attempt.retry().orElseThrow(() -> new ProcessingException(e));
-      }
-    }
+  private record Connected(CallAttempt attempt, HttpClientRequest unsent) {}
+
+  private Future<Connected> connectOrRetry(CallAttempt attempt, RequestOptions options) {
+    CompletableFuture<Connected> result = new CompletableFuture<>();
+    attempt.watch(result::completeExceptionally);
+    Future.succeededFuture(attempt.entry())
+        .compose(entry -> client.request(optionsFor(new StorkInstance(entry), options)))
+        .onFailure(
+            failure -> {
+              attempt.end(CallOutcome.CONNECT_FAILURE);
+              result.completeExceptionally(failure);
+            })
+        .onSuccess(
+            unsent -> {
+              if (attempt.markSent()) {
+                result.complete(new Connected(attempt, unsent));
+              } else {
+                discard(unsent);
+              }
+            });
+    return onEventLoop(result)
+        .recover(
+            failure ->
+                attempt
+                    .retry()
+                    .map(next -> connectOrRetry(next, options))
+                    .orElseGet(() -> Future.failedFuture(failure)));
   }
 
-  /** Points the request at the attempt's instance, and ends the attempt however the call ends. */
-  private void direct(CallAttempt attempt) {
-    Report report = new Report(attempt);
+  /** Vert.x connects to the server, and uses the host for TLS and in the header {@code Host}. */
+  private RequestOptions optionsFor(StorkInstance instance, RequestOptions options) {
+    boolean isSecure = instance.isSecure() || options.isSsl();
+    return new RequestOptions(options)
+        .setServer(SocketAddress.inetSocketAddress(instance.getPort(), instance.getHost()))
+        .setHost(isSecure ? host : bracketed(instance.getHost()))
+        .setPort(instance.getPort())
+        .setSsl(isSecure);
+  }
+
+  private static String bracketed(String address) {
+    return address.contains(":") ? "[" + address + "]" : address;
+  }
+
+  /** Lets Quarkus write the request, and ends the attempt however the call ends. */
+  private void send(Connected connected, Handler<AsyncResult<HttpClientRequest>> sender) {
+    Report report = new Report(connected.attempt());
     request.setCallStatsCollector(report);
     // This runs before the caller sees the failure, so a call that it repeats avoids the instance.
     ClientRestHandler onFailure = failed -> report.recordEnd(failed.getThrowable());
     exchange.setAbortHandlerChain(
         Stream.concat(Stream.of(onFailure), Stream.of(exchange.getAbortHandlerChain()))
             .toArray(ClientRestHandler[]::new));
-    closeIfCancelled(attempt);
-    request.setUri(uriAt(report));
-  }
-
-  /** Quarkus never completes a call that is cancelled while it connects, so this has to poll. */
-  private void closeIfCancelled(CallAttempt attempt) {
-    Vertx vertx = request.getContext().owner();
-    long timer =
-        vertx.setPeriodic(
-            CANCELLATION_CHECK_MILLIS,
-            id -> {
-              if (exchange.isUserCanceled()) {
-                vertx.cancelTimer(id);
-                attempt.close();
-              }
-            });
-    exchange.getResult().whenComplete((response, failure) -> vertx.cancelTimer(timer));
-  }
-
-  private URI uriAt(StorkInstance instance) {
-    URI uri = request.getUri();
-    boolean isSecure = instance.isSecure() || uri.getScheme().equals("storks");
-    return URI.create(
-        (isSecure ? "https://" : "http://")
-            + HostAndPort.of(instance.getHost(), instance.getPort())
-            + uri.getRawPath()
-            + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
-  }
-
-  private void resume(@Nullable Throwable failure) {
-    if (failure == null) {
-      request.resume();
-    } else {
-      request.resume(failure instanceof CompletionException ? failure.getCause() : failure);
+    sender.handle(Future.succeededFuture(connected.unsent()));
+    if (exchange.isUserCanceled()) { // Quarkus has dropped the request, and reports nothing
+      connected.attempt().close();
+      discard(connected.unsent());
     }
   }
 
-  /** Quarkus calls this when a response begins, and when it cannot connect. */
+  /** Returns the request's connection to the pool. */
+  private static void discard(HttpClientRequest unsent) {
+    unsent.exceptionHandler(reset -> {}).reset();
+  }
+
+  private <T> Future<T> onEventLoop(CompletableFuture<T> result) {
+    return Future.fromCompletionStage(result, request.getContext());
+  }
+
+  /** Quarkus calls this when a response begins. */
   private final class Report extends StorkInstance {
     private final CallAttempt attempt;
 
@@ -134,10 +149,9 @@ final class QuarkusCall {
     public void recordEnd(@Nullable Throwable failure) {
       HttpClientResponse response = exchange.getVertxClientResponse();
       if (response != null) {
-        responses.add(attempt.entry());
         attempt.end(response.statusCode());
       } else if (exchange.isUserCanceled() || !isOfNetwork(failure)) {
-        attempt.close(); // for example, a later filter has rejected the request
+        attempt.close(); // for example, the body could not be serialized
       } else {
         attempt.end(CallOutcome.NO_RESPONSE);
       }

@@ -4,6 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.adapter.ServiceChoosers;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.selection.ServiceHosts;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
@@ -51,11 +52,12 @@ final class QuarkusNode {
             .getOptionalValue("paceline.drain-delay", Duration.class)
             .orElse(Duration.ofMillis(500));
     this.application = describeApplication();
+    ServiceHosts hosts = hosts();
     // Quarkus destroys this bean after the last request, which may still make calls.
     this.paceline = Paceline.builder(settings()).shutdownHook(false).start();
     this.services =
         new CalledServices(
-            paceline.catalog(), new ServiceChoosers(name -> paceline.chooser(name).build()));
+            paceline.catalog(), new ServiceChoosers(name -> paceline.chooser(name).build()), hosts);
   }
 
   /** For the classes that a service loader creates. */
@@ -124,10 +126,17 @@ final class QuarkusNode {
             .orElseGet(() -> config.getValue("quarkus.application.name", String.class));
     return ServiceInstance.builder(service)
         .port(0)
-        .tags(
-            config.getOptionalValues("paceline.registration.tags", String.class).orElse(List.of()))
+        .tags(texts("paceline.registration.tags"))
         .zone(text("paceline.zone").orElse(""))
         .build();
+  }
+
+  private ServiceHosts hosts() {
+    ServiceHosts hosts = ServiceHosts.DEFAULT;
+    for (String domain : texts("paceline.discovery.domains")) {
+      hosts = hosts.withDomain(domain);
+    }
+    return hosts;
   }
 
   private SettingValues settings() {
@@ -139,6 +148,10 @@ final class QuarkusNode {
                     .ifPresent(text -> values.parse(setting, List.of(text), setting.property())));
     Variables.readConsulToken(System::getenv, values);
     return values;
+  }
+
+  private List<String> texts(String property) {
+    return config.getOptionalValues(property, String.class).orElse(List.of());
   }
 
   private Optional<String> text(String property) {

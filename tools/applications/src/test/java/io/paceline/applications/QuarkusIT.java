@@ -35,6 +35,7 @@ class QuarkusIT {
             "shop",
             ANY_PORT,
             "paceline.join=" + seed,
+            "paceline.discovery.domains=svc.example.com",
             "quarkus.stork.alias.service-discovery.type=paceline",
             "quarkus.stork.alias.service-discovery.application=orders",
             "quarkus.stork.random.service-discovery.type=paceline",
@@ -45,7 +46,7 @@ class QuarkusIT {
     guest.process().await("a call to the shop", () -> guest.call("shop") == shop.port());
 
     // One at a time: two callers that alternate on one chooser would each get the same instance.
-    for (String name : List.of("orders", "alias", "random")) {
+    for (String name : List.of("orders", "orders.svc.example.com", "alias", "random")) {
       for (SampleProcess instance : List.of(member, guest)) {
         shop.await("a call to " + instance.port(), () -> shop.call(name) == instance.port());
       }
