@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <spotless.check.skip>true</spotless.check.skip>
+    <!-- Every build starts applications and calls through each client. The extended suite runs all tests. -->
+    <surefire.includes>ActuatorConventionsTest,LoadBalancerTest,PacelineAutoConfigurationTest</surefire.includes>
   </properties>
 
   <dependencyManagement>
@@ -173,4 +175,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>extended</id>
+      <properties>
+        <surefire.includes>*Test</surefire.includes>
+        <test.tags>!interop</test.tags>
+      </properties>
+    </profile>
+  </profiles>
 </project>
