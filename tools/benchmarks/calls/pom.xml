@@ -104,17 +104,9 @@
     </dependency>
 
     <dependency>
-      <!-- Its tables, statistics and charts, with the two libraries that draw. -->
+      <!-- For its tables and statistics. -->
       <groupId>io.paceline</groupId>
       <artifactId>simulator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jfree</groupId>
-      <artifactId>jfreechart</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.xmlgraphics</groupId>
-      <artifactId>batik-svggen</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

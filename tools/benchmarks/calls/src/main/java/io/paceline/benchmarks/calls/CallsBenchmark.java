@@ -83,9 +83,6 @@ public final class CallsBenchmark implements Callable<Integer> {
   @Option(names = "--restarts", description = "in the rolling restart")
   int restarts = 24;
 
-  @Option(names = "--chart", description = "the SVG file to write")
-  Path chart = Path.of("tools/benchmarks/calls/target/failed-calls.svg");
-
   @Option(names = "--help", usageHelp = true, hidden = true)
   boolean help;
 
@@ -120,10 +117,6 @@ public final class CallsBenchmark implements Callable<Integer> {
       }
     }
     System.out.print(faultReport.tables() + report.table());
-    if (faultReport.hasChart()) {
-      faultReport.writeChart(chart);
-      System.err.println("chart: " + chart);
-    }
     return complete ? 0 : 1;
   }
 

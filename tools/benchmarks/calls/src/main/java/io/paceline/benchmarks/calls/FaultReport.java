@@ -5,23 +5,15 @@ import static io.paceline.simulator.report.MarkdownTable.number;
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.FaultTrial.Fault;
 import io.paceline.benchmarks.calls.FaultTrial.Kind;
-import io.paceline.simulator.report.LineChart;
-import io.paceline.simulator.report.LineChart.Axis;
 import io.paceline.simulator.report.MarkdownTable;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** The tables and the chart of the trials in network namespaces. Not thread-safe. */
 final class FaultReport {
-  private static final Set<Kind> UNANSWERED = Set.of(Kind.FREEZE, Kind.SILENCE, Kind.PARTITION);
-  private static final int CHART_STEPS = 10;
-
   private final Map<Contestant, FaultTrial.Result> faults = new EnumMap<>(Contestant.class);
   private final Map<Contestant, BadInstanceTrial.Result> bad = new EnumMap<>(Contestant.class);
 
@@ -35,7 +27,7 @@ final class FaultReport {
 
   /** Returns the tables of the trials that were run, each followed by an empty line. */
   String tables() {
-    return (faults.isEmpty() ? "" : losses() + "\n" + totals() + "\n")
+    return (faults.isEmpty() ? "" : losses() + "\n" + totals() + "\n" + chart() + "\n")
         + (bad.isEmpty() ? "" : badInstance() + "\n");
   }
 
@@ -70,6 +62,7 @@ final class FaultReport {
             "",
             "faults",
             "lost calls",
+            "per fault ÷ Paceline's",
             "executed twice",
             "calls that tried the silent half",
             "lines of tuning",
@@ -84,6 +77,7 @@ final class FaultReport {
               number((double) calls.stream().filter(Call::failed).count(), 0)
                   + " of "
                   + number(calls.size(), 0),
+              ratioToPaceline(result),
               number(result.repetitions(), 0),
               hidesAttempts(system) ? "" : triedVictims(select(result, Kind.HALF_SILENT::equals)),
               number(system.tuning("").size(), 0),
@@ -133,32 +127,36 @@ final class FaultReport {
     return result.faults().stream().filter(fault -> isWanted.test(fault.kind())).toList();
   }
 
-  boolean hasChart() {
-    return !faults.isEmpty();
+  /** Returns a Mermaid chart. */
+  private String chart() {
+    return """
+        ```mermaid
+        xychart-beta horizontal
+          title "Calls lost per fault: 8 instances, 200 POSTs a second"
+          x-axis %s
+          y-axis 0 --> %d
+          bar %s
+        ```
+        """
+        .formatted(
+            faults.keySet().stream().map(system -> '"' + system.label() + '"').toList(),
+            1
+                + (int)
+                    faults.values().stream().mapToDouble(FaultReport::lostPerFault).max().orElse(0),
+            faults.values().stream().map(it -> Math.round(10 * lostPerFault(it)) / 10.0).toList());
   }
 
-  /** Draws how the lost calls add up while an instance does not answer. */
-  void writeChart(Path file) throws IOException {
-    LineChart chart =
-        new LineChart(
-            "One of 8 instances freezes, goes silent or is cut off, at 200 POSTs a second",
-            Axis.linear("seconds since the fault"),
-            Axis.logarithmic("calls lost so far, mean per fault"));
-    faults.forEach(
-        (system, result) -> {
-          List<Fault> some = select(result, UNANSWERED::contains);
-          for (int step = 0; step <= CHART_STEPS; step++) {
-            long nanos = FaultTrial.FAULT.toNanos() * step / CHART_STEPS;
-            double lost = some.stream().mapToLong(it -> lostWithin(it, nanos)).average().orElse(0);
-            chart.add(system.label(), nanos / 1e9, lost);
-          }
-        });
-    chart.write(file);
+  private String ratioToPaceline(FaultTrial.Result result) {
+    FaultTrial.Result own = faults.get(Contestant.PACELINE);
+    return own == null || lostPerFault(own) == 0
+        ? ""
+        : number(lostPerFault(result) / lostPerFault(own), 1);
   }
 
-  private static long lostWithin(Fault fault, long nanos) {
-    return fault.lost().stream()
-        .filter(call -> call.beganNanos() < fault.effectiveNanos() + nanos)
-        .count();
+  private static double lostPerFault(FaultTrial.Result result) {
+    return select(result, kind -> kind != Kind.NONE).stream()
+        .mapToInt(fault -> fault.lost().size())
+        .average()
+        .orElse(0);
   }
 }
