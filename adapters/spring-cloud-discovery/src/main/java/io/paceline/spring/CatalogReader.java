@@ -54,9 +54,8 @@ final class CatalogReader {
     if (selection.isUnknown()) {
       throw new ServiceUnknownException(service, selection.freshness());
     }
-    CatalogSnapshot snapshot = catalog.snapshot();
     return selection.entries().stream()
-        .map(entry -> PacelineServiceInstance.of(entry, snapshot))
+        .map(entry -> PacelineServiceInstance.of(entry, catalog))
         .toList();
   }
 

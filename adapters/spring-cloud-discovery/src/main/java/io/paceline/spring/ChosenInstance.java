@@ -18,7 +18,7 @@ final class ChosenInstance extends DefaultServiceInstance {
   private final CalledService service;
 
   ChosenInstance(Chosen chosen, ServiceCatalog catalog, CalledService service) {
-    this(PacelineServiceInstance.of(chosen.entry(), catalog.snapshot()), chosen, catalog, service);
+    this(PacelineServiceInstance.of(chosen.entry(), catalog), chosen, catalog, service);
   }
 
   private ChosenInstance(
@@ -48,6 +48,6 @@ final class ChosenInstance extends DefaultServiceInstance {
   ServiceInstance target(CallAttempt attempt) {
     return attempt.entry().equals(chosen.entry())
         ? this
-        : PacelineServiceInstance.of(attempt.entry(), catalog.snapshot());
+        : PacelineServiceInstance.of(attempt.entry(), catalog);
   }
 }

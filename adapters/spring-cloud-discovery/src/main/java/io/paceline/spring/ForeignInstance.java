@@ -17,9 +17,10 @@ import java.util.Set;
 /**
  * An instance that another discovery client lists.
  *
+ * @param serviceId the name of its service, as the other registry spells it
  * @param endpoints its host and each address of that host, with the port
  */
-record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
+record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoints) {
   /**
    * Converts an instance. This blocks to resolve its host.
    *
@@ -40,7 +41,10 @@ record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
             .meta(meta)
             .build();
     NodeEntry node = NodeEntry.builder(host, host, datacenter).build();
-    return new ForeignInstance(ServiceEntry.of(instance, node), resolve(host, listed.getPort()));
+    return new ForeignInstance(
+        ServiceEntry.of(instance, node),
+        requireNonNullElse(listed.getServiceId(), service),
+        resolve(host, listed.getPort()));
   }
 
   static String endpoint(String host, int port) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ final class ForeignListing {
     ForeignListing next = new ForeignListing(instances);
     next.joined.addAll(joined);
     return next;
+  }
+
+  /** Returns the service's name as the other registry spells it; Eureka uses upper case. */
+  Optional<String> serviceId() {
+    return listed.stream().map(ForeignInstance::serviceId).findFirst();
   }
 
   boolean isEmpty() {

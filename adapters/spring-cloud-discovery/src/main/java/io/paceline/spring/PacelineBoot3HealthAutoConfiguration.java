@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.CompositeHealth;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -41,6 +42,10 @@ public class PacelineBoot3HealthAutoConfiguration {
         return Status.UNKNOWN.getCode();
       }
       var health = path.length == 0 ? endpoint.health() : endpoint.healthForPath(path);
+      if (path.length == 0 && health instanceof CompositeHealth all) {
+        return ApplicationHealth.withoutRegistries(
+            all.getStatus().getCode(), all.getComponents(), it -> it.getStatus().getCode());
+      }
       return health == null ? null : health.getStatus().getCode();
     };
   }

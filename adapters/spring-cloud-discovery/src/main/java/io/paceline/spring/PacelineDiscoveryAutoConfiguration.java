@@ -6,7 +6,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Configures the discovery client and its change events. */
@@ -30,8 +30,9 @@ public class PacelineDiscoveryAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  PacelineHeartbeats pacelineHeartbeats(
-      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher) {
-    return new PacelineHeartbeats(lifecycle, publisher);
+  PacelineHeartbeats pacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationContext context) {
+    // A gateway's locator makes a route for each service, so it needs those that nobody has called.
+    boolean hasLocator = context.containsBean("discoveryClientRouteDefinitionLocator");
+    return new PacelineHeartbeats(lifecycle, context, hasLocator);
   }
 }

@@ -25,15 +25,18 @@ import org.springframework.context.SmartLifecycle;
 final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
   private final PacelineLifecycle lifecycle;
   private final ApplicationEventPublisher publisher;
+  private final boolean needsAllServices;
   private final AtomicLong changes = new AtomicLong();
 
   // guarded by this
   private final List<Subscription> subscriptions = new ArrayList<>();
   private @Nullable ExecutorService executor;
 
-  PacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationEventPublisher publisher) {
+  PacelineHeartbeats(
+      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher, boolean needsAllServices) {
     this.lifecycle = lifecycle;
     this.publisher = publisher;
+    this.needsAllServices = needsAllServices;
   }
 
   @Override
@@ -44,8 +47,11 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
       if (paceline.hasGossip()) {
         subscriptions.add(paceline.node().listen(this, executor));
       }
+      CatalogFront catalog = CatalogFront.of(paceline.catalog());
       subscriptions.add(
-          CatalogFront.of(paceline.catalog()).watchLoaded(snapshot -> beat(), executor));
+          needsAllServices
+              ? catalog.watchAll(snapshot -> beat(), executor)
+              : catalog.watchLoaded(snapshot -> beat(), executor));
     }
   }
 

@@ -1,9 +1,10 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import java.net.URI;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,16 +26,23 @@ final class PacelineServiceInstance {
   private PacelineServiceInstance() {}
 
   static org.springframework.cloud.client.ServiceInstance of(
-      ServiceEntry entry, CatalogSnapshot snapshot) {
-    boolean remote = snapshot.remote(entry.node().datacenter()).isPresent();
+      ServiceEntry entry, ServiceCatalog catalog) {
+    boolean remote = catalog.snapshot().remote(entry.node().datacenter()).isPresent();
     ServiceInstance instance = entry.instance();
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),
-        instance.service(),
+        serviceId(instance.service(), catalog),
         host(entry.address()),
         instance.port(),
         Boolean.parseBoolean(instance.meta().get(SECURE)),
         metadata(entry, remote));
+  }
+
+  /** A gateway builds its public paths from this name, so adding Paceline must not respell it. */
+  private static String serviceId(String service, ServiceCatalog catalog) {
+    return CatalogFront.of(catalog).source() instanceof UnionSource union
+        ? union.snapshot().serviceId(service)
+        : service;
   }
 
   private static Map<String, String> metadata(ServiceEntry entry, boolean remote) {

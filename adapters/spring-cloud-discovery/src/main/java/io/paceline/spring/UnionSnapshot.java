@@ -25,6 +25,14 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
     return listing == null ? own.service(name) : listing.addTo(own.service(name));
   }
 
+  /** Returns a service's name as another registry spells it, or else the given name. */
+  String serviceId(String name) {
+    return Optional.ofNullable(listings.get(Names.lowerCase(name)))
+        .flatMap(ForeignListing::serviceId)
+        .filter(id -> Names.equal(id, name))
+        .orElse(name);
+  }
+
   @Override
   public long version() {
     return own.version() + changes;

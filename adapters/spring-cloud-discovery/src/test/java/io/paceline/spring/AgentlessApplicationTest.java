@@ -17,7 +17,12 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.gateway.discovery.DiscoveryClientRouteDefinitionLocator;
+import org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties;
+import org.springframework.cloud.gateway.route.RouteDefinitionLocator;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 /** An application with {@code paceline.consul}, against a real Consul server. */
 @Interop
@@ -70,6 +75,28 @@ class AgentlessApplicationTest {
       awaitPort(shop, "legacy", 70);
       awaitPort(shop, "stock", 71);
       assertThat(peer.service("shop").await(TIMEOUT).instance().port()).isEqualTo(9090);
+    }
+  }
+
+  @Test
+  void a_gateway_with_a_locator_routes_to_a_service_that_nobody_has_called() {
+    try (ConfigurableApplicationContext gateway =
+        start("gateway", "spring.main.sources=" + Locator.class.getName())) {
+      RouteDefinitionLocator routes = gateway.getBean(RouteDefinitionLocator.class);
+      await()
+          .ignoreException(ServiceUnknownException.class)
+          .untilAsserted(
+              () ->
+                  assertThat(routes.getRouteDefinitions().collectList().block())
+                      .anyMatch(route -> String.valueOf(route.getUri()).equals("lb://legacy")));
+    }
+  }
+
+  @ImportAutoConfiguration(PacelineReactiveAutoConfiguration.class)
+  static class Locator {
+    @Bean
+    RouteDefinitionLocator discoveryClientRouteDefinitionLocator(ReactiveDiscoveryClient client) {
+      return new DiscoveryClientRouteDefinitionLocator(client, new DiscoveryLocatorProperties());
     }
   }
 

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -112,6 +113,15 @@ class ApplicationLifecycleTest {
       assertThat(context.getBean(ApplicationHealth.class).status()).isEqualTo("DOWN");
       assertThat(isOffered(context.getBean(DiscoveryClient.class))).isTrue();
     }
+  }
+
+  @Test
+  void a_registry_that_is_down_does_not_make_the_application_unhealthy() {
+    Map<String, String> registry = Map.of("discoveryComposite", "DOWN", "db", "UP");
+    Map<String, String> both = Map.of("consul", "DOWN", "db", "OUT_OF_SERVICE");
+
+    assertThat(ApplicationHealth.withoutRegistries("DOWN", registry, it -> it)).isEqualTo("UP");
+    assertThat(ApplicationHealth.withoutRegistries("DOWN", both, it -> it)).isEqualTo("DOWN");
   }
 
   @Test
