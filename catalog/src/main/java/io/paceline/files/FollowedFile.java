@@ -25,6 +25,8 @@ public final class FollowedFile<T> implements Supplier<T> {
 
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
+  private static final Object NO_CONTENT = new Object();
+
   /** Reads the files. The message of a failure names the file, and never shows its content. */
   @FunctionalInterface
   public interface Source<C> {
@@ -59,17 +61,17 @@ public final class FollowedFile<T> implements Supplier<T> {
     this(what, source, parser, nanoTime, firstVersion(source, parser));
   }
 
-  /** Follows files that may be unusable at first. Until they are usable, the value is this one. */
+  /**
+   * Follows files that may be unusable at first. Until they are usable, the value is this one. The
+   * first {@link #reload} logs their problem.
+   */
   public static <C, T> FollowedFile<T> orElse(
       T fallback, String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime) {
     try {
       return new FollowedFile<>(what, source, parser, nanoTime);
     } catch (IOException e) {
-      FollowedFile<T> file =
-          new FollowedFile<>(what, source, parser, nanoTime, new Version<>(e, fallback));
-      file.loggedProblem = e.getMessage();
-      log.error("continuing without {} until it is corrected: {}", what, e.getMessage());
-      return file;
+      return new FollowedFile<>(
+          what, source, parser, nanoTime, new Version<>(NO_CONTENT, fallback));
     }
   }
 
@@ -129,7 +131,11 @@ public final class FollowedFile<T> implements Supplier<T> {
       String problem = String.valueOf(e.getMessage());
       if (!problem.equals(loggedProblem)) {
         loggedProblem = problem;
-        log.warn("could not reload {}; keeping the previous content: {}", what, problem);
+        if (version.content == NO_CONTENT) {
+          log.error("continuing without {} until it is corrected: {}", what, problem);
+        } else {
+          log.warn("could not reload {}; keeping the previous content: {}", what, problem);
+        }
       }
       return Optional.of(problem);
     }

@@ -5,7 +5,6 @@ import io.paceline.Paceline;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipNode;
@@ -21,10 +20,8 @@ import io.paceline.http.proxy.SessionNode;
 import io.paceline.http.routing.Router;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
-import io.paceline.kubernetes.PodsConfig;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.AgentlessConfig;
-import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
@@ -90,10 +87,10 @@ public final class Agent implements AutoCloseable {
   private final Optional<HttpServer> metricsServer;
 
   private Agent(AgentOptions options) throws IOException {
-    Checked checked = Checked.of(options);
-    restartGrace = checked.restartGrace;
+    CheckedOptions checked = CheckedOptions.of(options);
+    restartGrace = checked.restartGrace();
 
-    pods = new AgentPods(checked.pods);
+    pods = new AgentPods(checked.pods());
     try {
       paceline = options.paceline().prepare();
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
@@ -112,12 +109,13 @@ public final class Agent implements AutoCloseable {
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
       api = api(options, checked, new OwnerTokenApi(owner, listening));
-      HttpSecurity security = checked.httpSecurity.withTokens(owner::identify);
+      HttpSecurity security = checked.httpSecurity().withTokens(owner::identify);
       http =
           parts.add(
-              HttpServer.start(checked.httpBind, httpMetrics.counting(api), security, httpFaults));
+              HttpServer.start(
+                  checked.httpBind(), httpMetrics.counting(api), security, httpFaults));
       listening.complete(http);
-      metricsServer = serveMetrics(checked.metricsBind);
+      metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
       paceline.activate();
@@ -146,36 +144,13 @@ public final class Agent implements AutoCloseable {
    * a start only reports: an invalid file of services or tokens, and the dates of a certificate.
    */
   public static void check(AgentOptions options) throws IOException {
-    Checked.of(options);
+    CheckedOptions.of(options);
     serviceDirectory(options).ifPresent(ServiceDirectory::read);
     List<String> secretErrors = options.files().reloadSecrets();
     if (!secretErrors.isEmpty()) {
       throw new KeyFileException(secretErrors.get(0));
     }
     options.checkCertificateDates();
-  }
-
-  /** What the options say, with their addresses resolved and their files read. */
-  private record Checked(
-      MemberConfig member,
-      InetSocketAddress httpBind,
-      HttpSecurity httpSecurity,
-      Optional<InetSocketAddress> metricsBind,
-      ConsulToken defaultToken,
-      Optional<Duration> restartGrace,
-      Optional<PodsConfig> pods) {
-    static Checked of(AgentOptions options) throws IOException {
-      MemberConfig member = options.member();
-      InetSocketAddress http = options.httpAddress();
-      return new Checked(
-          member,
-          http,
-          options.httpSecurity(http.getAddress()),
-          options.metricsAddress(),
-          options.defaultToken(),
-          options.restartGrace(),
-          options.pods());
-    }
   }
 
   private static Optional<ServiceDirectory> serviceDirectory(AgentOptions options) {
@@ -222,15 +197,15 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  private HttpApi api(AgentOptions options, Checked checked, OwnerTokenApi owner) {
+  private HttpApi api(AgentOptions options, CheckedOptions checked, OwnerTokenApi owner) {
     GossipNode node = paceline.node();
-    String domain = checked.member.dns().orElseThrow().domain().replaceFirst("\\.$", "");
+    String domain = checked.member().dns().orElseThrow().domain().replaceFirst("\\.$", "");
     HttpApi.Builder api =
         HttpApi.builder(paceline.catalog(), paceline.registry(), node.name())
             .datacenter(paceline.datacenter())
             .version(AgentVersion.text())
-            .clientAddress(checked.httpBind.getAddress())
-            .checkTargets(options.checkTargets())
+            .clientAddress(checked.httpBind().getAddress())
+            .checkTargets(checked.checkTargets())
             .gossip(node)
             .routes(new AgentProcessApi(files::reload, this::leave)::addTo)
             .routes(metricsApi::addTo)
@@ -257,23 +232,23 @@ public final class Agent implements AutoCloseable {
     return api.build();
   }
 
-  private ConsulAcls acls(ConsulIntegration consul, Checked checked) {
-    AgentlessConfig config = checked.member.consul().orElseThrow();
+  private ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
+    AgentlessConfig config = checked.member().consul().orElseThrow();
     Optional<String> node =
         consul.ownNode().filter(own -> config.register()).map(RegistrationConfig::node);
     return parts.add(
-        new ConsulAcls(consul.servers(), checked.defaultToken, config.showsConsul(), node));
+        new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
   }
 
   /** Catalog writes go to Consul only if this agent shows their result. */
-  private PassThrough passThrough(ConsulIntegration consul, Checked checked) {
-    AgentlessConfig config = checked.member.consul().orElseThrow();
+  private PassThrough passThrough(ConsulIntegration consul, CheckedOptions checked) {
+    AgentlessConfig config = checked.member().consul().orElseThrow();
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
     sessionNode.ifPresent(own -> consul.registerNode().thenRun(LoggedTask.of(own::onRegistered)));
     boolean catalogWrites = config.showsConsul();
     PassThrough passThrough =
         parts.add(
-            new PassThrough(consul.servers(), checked.defaultToken, catalogWrites, sessionNode));
+            new PassThrough(consul.servers(), checked.defaultToken(), catalogWrites, sessionNode));
     passThrough.warmUp();
     return passThrough;
   }

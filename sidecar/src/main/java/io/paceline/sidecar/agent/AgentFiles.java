@@ -5,6 +5,7 @@ import io.paceline.concurrent.OwnedThreads;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,15 +88,18 @@ final class AgentFiles implements AutoCloseable {
 
   private void readConfig(List<String> outcome) {
     try {
-      AgentOptions.Changes changes = options.reread();
+      AgentOptions next = options.reread();
+      CheckedOptions.of(next);
+      AgentOptions.Changes changes = options.apply(next);
       configErrors = List.of();
       outcome.add("read the configuration file");
       changes.applied().forEach(name -> outcome.add("applied the new " + name));
       changes
           .needRestart()
           .forEach(name -> outcome.add(name + " has changed, and needs a restart"));
-    } catch (IllegalArgumentException e) {
-      configErrors = List.of(e.getMessage() + "; the agent would not start with this file");
+    } catch (IllegalArgumentException | IOException e) {
+      configErrors =
+          List.of(e.getMessage() + "; the agent would not start with this configuration");
     }
   }
 

@@ -101,20 +101,20 @@ public final class AgentOptions {
   /** The names of the options that the configuration file has changed since the start. */
   public record Changes(List<String> applied, List<String> needRestart) {}
 
-  /**
-   * Reads the configuration file again, and applies the level and the format of the log.
-   *
-   * @throws IllegalArgumentException if the file is invalid; nothing is applied then
-   */
-  public Changes reread() {
-    OptionSources sources = new OptionSources(command, environment);
-    SettingValues now = new SettingValues(Setting::flag);
-    sources.parseInto(now);
-    Map<Setting<?>, List<String>> wanted = sources.texts();
+  /** Reads the configuration file again, and returns the options of the next start. */
+  public AgentOptions reread() {
+    AgentOptions next = new AgentOptions();
+    next.command = command;
+    next.read(environment);
+    return next;
+  }
+
+  /** Takes the level and the format of the log from the options of the next start. */
+  public Changes apply(AgentOptions next) {
     List<String> applied = new ArrayList<>();
     List<String> needRestart = new ArrayList<>();
     for (Setting<?> setting : AgentSettings.all()) {
-      List<String> texts = wanted.getOrDefault(setting, List.of());
+      List<String> texts = next.inEffect.getOrDefault(setting, List.of());
       if (texts.equals(inEffect.getOrDefault(setting, List.of()))) {
         continue;
       }
@@ -126,7 +126,7 @@ public final class AgentOptions {
       }
     }
     if (!applied.isEmpty()) {
-      setStderr(now);
+      setStderr(next.values);
     }
     return new Changes(applied, needRestart);
   }

@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -19,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,6 +87,27 @@ class AgentFilesTest {
       Files.writeString(config, "log-levl: info");
       assertThat(reload(agent)).contains("log-levl", "would not start");
       assertThat(LoggerFactory.getLogger(Agent.class).isDebugEnabled()).isTrue();
+    }
+  }
+
+  @Test
+  void a_reload_rejects_what_a_start_rejects_and_applies_none_of_it() throws Exception {
+    Path config = Files.writeString(directory.resolve("paceline.yaml"), "dc: one");
+    Map<String, String> errorsByOption =
+        Map.of(
+            "key-file: missing.key", "missing.key",
+            "http-cert-file: http.pem", "--http-key-file",
+            "restart-grace: 1h", "--restart-grace must be",
+            "check-allow: [10.0.0.0/99]", "--check-allow prefix");
+    try (Agent agent = Agents.start("a", "--config " + config)) {
+      for (Map.Entry<String, String> invalid : errorsByOption.entrySet()) {
+        Files.writeString(config, "log-level: debug\n" + invalid.getKey());
+        assertThatThrownBy(() -> Agents.start("b", "--config " + config).close())
+            .hasMessageContaining(invalid.getValue());
+        assertThat(reload(agent)).contains(invalid.getValue(), "would not start");
+      }
+      Files.writeString(config, "log-level: debug");
+      assertThat(reload(agent)).contains("applied the new log-level", "\"Errors\":[]");
     }
   }
 

@@ -1,0 +1,40 @@
+package io.paceline.sidecar.agent;
+
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.server.HttpSecurity;
+import io.paceline.kubernetes.PodsConfig;
+import io.paceline.settings.MemberConfig;
+import io.paceline.sidecar.options.AgentOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What the options say, with their addresses resolved and their files read. A start, a reload and
+ * {@code validate} all create it, so they reject the same options.
+ */
+record CheckedOptions(
+    MemberConfig member,
+    InetSocketAddress httpBind,
+    HttpSecurity httpSecurity,
+    Optional<InetSocketAddress> metricsBind,
+    CheckTargets checkTargets,
+    ConsulToken defaultToken,
+    Optional<Duration> restartGrace,
+    Optional<PodsConfig> pods) {
+  static CheckedOptions of(AgentOptions options) throws IOException {
+    MemberConfig member = options.member();
+    InetSocketAddress http = options.httpAddress();
+    return new CheckedOptions(
+        member,
+        http,
+        options.httpSecurity(http.getAddress()),
+        options.metricsAddress(),
+        options.checkTargets(),
+        options.defaultToken(),
+        options.restartGrace(),
+        options.pods());
+  }
+}
