@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,12 @@ import java.util.stream.Stream;
  * supervisors.
  */
 public final class MetricsApi {
+  /**
+   * Any version counts: Prometheus asks for 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code
+   * text/plain} gets JSON, as from Consul: some JSON clients accept that type by default.
+   */
+  private static final Pattern PROMETHEUS_TYPES =
+      Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
 
   private final GossipNode node;
   private final ServiceCatalog catalog;
@@ -89,7 +96,7 @@ public final class MetricsApi {
 
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
     boolean fromPrometheus =
-        call.caller().header("Accept").orElse("").contains("application/openmetrics-text");
+        PROMETHEUS_TYPES.matcher(call.caller().header("Accept").orElse("")).find();
     return fromPrometheus || call.parameters("format").contains("prometheus")
         ? all().thenApply(this::text)
         : all().thenApply(all -> HttpReply.json(call, summary(all)));

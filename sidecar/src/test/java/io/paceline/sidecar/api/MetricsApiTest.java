@@ -40,9 +40,16 @@ class MetricsApiTest {
   @Test
   void consuls_path_has_json_unless_prometheus_asks() throws IOException {
     try (GossipNode node = GossipNode.start(config(0).build())) {
-      String prometheus = "application/openmetrics-text;version=1.0.0,text/plain;q=0.5";
-      assertThat(get(node, "/v1/agent/metrics", "*/*").body().utf8()).startsWith("{");
-      assertThat(get(node, "/v1/agent/metrics", prometheus).body().utf8()).startsWith("# HELP");
+      for (String accept : List.of("*/*", "text/plain", "application/json, text/plain, */*")) {
+        assertThat(get(node, "/v1/agent/metrics", accept).body().utf8()).startsWith("{");
+      }
+      for (String accept :
+          List.of(
+              "application/openmetrics-text;version=1.0.0,text/plain;q=0.5",
+              "text/plain;version=0.0.4;q=1,*/*;q=0.1",
+              "Text/Plain; version=0.4.0")) {
+        assertThat(get(node, "/v1/agent/metrics", accept).body().utf8()).startsWith("# HELP");
+      }
     }
   }
 
