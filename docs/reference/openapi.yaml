@@ -767,7 +767,7 @@ components:
 
     Overview:
       type: object
-      required: [DNSDomain, Encrypted, Catalog, Problems, Failed, Down, Lost, Unhealthy, Events]
+      required: [DNSDomain, Encrypted, Catalog, Problems, Warnings, Failed, Down, Lost, Unhealthy, Events]
       properties:
         DNSDomain: {type: string, description: The domain that the agent answers DNS queries for.}
         Encrypted: {type: boolean, description: Whether the agent has a gossip key.}
@@ -775,6 +775,10 @@ components:
         Problems:
           type: array
           description: What an operator has to correct at this agent, such as an invalid file. The texts may change.
+          items: {type: string}
+        Warnings:
+          type: array
+          description: Gossip that was rejected in the last two minutes, because its sender has another key or cluster name. Any host can cause a warning. The texts may change.
           items: {type: string}
         Failed:
           type: array

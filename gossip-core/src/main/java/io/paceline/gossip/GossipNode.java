@@ -531,6 +531,15 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
+   * Returns messages for operators about gossip that was rejected in the last two minutes, because
+   * its sender has another key or label. Any host can cause them, so unlike {@link #problems} they
+   * do not show that something is wrong with this node. Their wording may change.
+   */
+  public List<String> warnings() {
+    return NodeProblems.warnings(driver);
+  }
+
+  /**
    * Returns a member's suspicion events, oldest first: suspicions with their source and
    * incarnation, missing acks, confirmations and refutations. Up to 32 events are kept for each of
    * the 256 most recently suspected members, even after they are removed. For the local member, the

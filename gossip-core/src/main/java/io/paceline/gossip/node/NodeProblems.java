@@ -2,18 +2,31 @@ package io.paceline.gossip.node;
 
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.engine.GossipEngine;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** Describes what keeps a node from reaching its peers. It runs on the engine's thread. */
+/** Describes what keeps a node from reaching its peers. */
 public final class NodeProblems {
   /** A firewall or a wrong key usually concerns all peers, so a few examples are enough. */
   private static final int EXAMPLES_MAX = 3;
 
+  private static final List<Map.Entry<Reason, String>> MISMATCHES =
+      List.of(
+          Map.entry(Reason.UNDECRYPTABLE, "it has another gossip key, or none"),
+          Map.entry(Reason.NOT_ENCRYPTED, "it does not encrypt its gossip"),
+          Map.entry(Reason.UNEXPECTED_ENCRYPTION, "it has a gossip key, and this member has none"),
+          Map.entry(Reason.BAD_LABEL, "it has another cluster name"));
+
   private NodeProblems() {}
 
-  /** Returns one message for each problem. A seed matters only while the catalog is not current. */
+  /**
+   * Returns one message for each problem. A seed matters only while the catalog is not current.
+   * Call it on the engine's thread.
+   */
   public static List<String> of(GossipEngine engine, SeedLog seeds) {
     List<String> problems = new ArrayList<>();
     if (!engine.catalog().freshness().isCurrent()) {
@@ -28,6 +41,18 @@ public final class NodeProblems {
       }
     }
     return List.copyOf(problems);
+  }
+
+  /** Returns one message for each setting in which a recent sender differs from this node. */
+  public static List<String> warnings(NettyDriver driver) {
+    List<String> warnings = new ArrayList<>();
+    for (Map.Entry<Reason, String> mismatch : MISMATCHES) {
+      driver
+          .rejectedSender(mismatch.getKey())
+          .map(sender -> "recently rejected gossip from " + sender + ": " + mismatch.getValue())
+          .ifPresent(warnings::add);
+    }
+    return List.copyOf(warnings);
   }
 
   private static String examples(List<String> names) {

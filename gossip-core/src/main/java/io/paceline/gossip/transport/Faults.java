@@ -1,12 +1,16 @@
 package io.paceline.gossip.transport;
 
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.validation.DisplayText;
+import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Faults {
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** It is longer than the pause between a peer's attempts to join. */
+  private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Logger log;
   private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
@@ -38,6 +45,7 @@ public final class Faults {
     private final LongAdder count = new LongAdder();
     private long loggedCount;
     private long loggedAtNanos;
+    private @Nullable String loggedPeer;
 
     void increment() {
       count.increment();
@@ -54,6 +62,15 @@ public final class Faults {
       loggedAtNanos = nowNanos;
       return since;
     }
+
+    synchronized void setLoggedPeer(String peer) {
+      loggedPeer = peer;
+    }
+
+    synchronized Optional<String> recentPeer(long nowNanos) {
+      return Optional.ofNullable(loggedPeer)
+          .filter(peer -> nowNanos - loggedAtNanos < RECENT_NANOS);
+    }
   }
 
   /**
@@ -67,11 +84,29 @@ public final class Faults {
     Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
     counted.increment();
     long since = expected.contains(kind) ? 0 : counted.toReport(System.nanoTime());
-    if (since == 1) {
-      log.warn("{}, peer {}: {}", kind, peer, DisplayText.excerpt(detail));
-    } else if (since > 1) {
-      log.warn("{}, {} times, last peer {}: {}", kind, since, peer, DisplayText.excerpt(detail));
+    if (since == 0) {
+      return;
     }
+    String name = describe(peer);
+    counted.setLoggedPeer(name);
+    String suffix = detail.isBlank() ? "" : ": " + DisplayText.excerpt(detail);
+    if (since == 1) {
+      log.warn("{}, peer {}{}", kind, name, suffix);
+    } else {
+      log.warn("{}, {} times, last peer {}{}", kind, since, name, suffix);
+    }
+  }
+
+  /** The JDK would write a socket address with a leading slash. */
+  private static String describe(Object peer) {
+    return peer instanceof InetSocketAddress address && !address.isUnresolved()
+        ? PeerAddress.of(address).toString()
+        : String.valueOf(peer);
+  }
+
+  /** Returns the peer with which a kind was last logged, if that was in the last two minutes. */
+  Optional<String> recentPeer(String kind, long nowNanos) {
+    return Optional.ofNullable(kinds.get(kind)).flatMap(counted -> counted.recentPeer(nowNanos));
   }
 
   /** Counts a fault that the caller logs. */

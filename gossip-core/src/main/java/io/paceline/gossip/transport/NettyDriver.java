@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -308,6 +309,14 @@ public final class NettyDriver implements AutoCloseable {
   /** Returns how often each kind of fault happened, of peers and of our own, ordered by kind. */
   public Map<String, Long> faults() {
     return faults.counts();
+  }
+
+  /** Returns an address whose packet or stream was recently rejected for this reason. */
+  public Optional<String> rejectedSender(Reason reason) {
+    long nowNanos = System.nanoTime();
+    return faults
+        .recentPeer(PacketHandler.malformed(reason), nowNanos)
+        .or(() -> faults.recentPeer(PeerStream.malformed(reason), nowNanos));
   }
 
   /** Returns the number of open streams that peers have opened. */

@@ -62,7 +62,12 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
 
   private void count(WireFormatException problem, PeerAddress from) {
     String text = String.valueOf(problem.getMessage());
-    faults.count("malformed packet: " + problem.reason(), from, text);
+    faults.count(malformed(problem.reason()), from, text);
+  }
+
+  /** Returns the kind of fault under which such a packet is counted. */
+  static String malformed(WireFormatException.Reason reason) {
+    return "malformed packet: " + reason;
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class FaultsTest {
@@ -18,6 +20,22 @@ final class FaultsTest {
     faults.count("two", "10.0.0.2:1", "");
 
     assertThat(faults.counts()).containsEntry("one", 1L).containsEntry("two", 2L).hasSize(2);
+  }
+
+  @Test
+  void the_peer_of_a_logged_fault_is_named_without_a_slash_for_two_minutes() {
+    Faults faults = new Faults(NettyDriver.class);
+    faults.expect("expected");
+
+    long before = System.nanoTime();
+    faults.count("one", new InetSocketAddress("10.0.0.1", 1), "");
+    faults.count("expected", "10.0.0.2:1", "");
+    long after = System.nanoTime();
+
+    assertThat(faults.recentPeer("one", before + TimeUnit.SECONDS.toNanos(119)))
+        .contains("10.0.0.1:1");
+    assertThat(faults.recentPeer("one", after + TimeUnit.SECONDS.toNanos(120))).isEmpty();
+    assertThat(faults.recentPeer("expected", after)).isEmpty();
   }
 
   @Test

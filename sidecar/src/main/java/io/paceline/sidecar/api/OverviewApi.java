@@ -101,6 +101,7 @@ public final class OverviewApi {
       boolean encrypted,
       CatalogJson catalog,
       List<String> problems,
+      List<String> warnings,
       List<FailureJson> failed,
       List<DownJson> down,
       List<ChangeJson> lost,
@@ -153,6 +154,7 @@ public final class OverviewApi {
         encrypted,
         new CatalogJson(MetricFamily.word(freshness.state()), freshness.reason()),
         allProblems,
+        node.warnings(),
         failures,
         history.down().stream()
             .filter(one -> snapshot.service(one.service()).isAbsent()) // Consul may have one

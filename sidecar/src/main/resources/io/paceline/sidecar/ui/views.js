@@ -130,6 +130,8 @@ function verdict(seen) {
         ' and ',
         el('a', { href: '#/services' }, 'services'),
       ),
+    // Any host can cause a warning, so it does not count as a problem.
+    ...(seen.overview.Warnings ?? []).map((text) => el('p', { class: 'more' }, `Warning: ${text}.`)),
   );
 }
 
