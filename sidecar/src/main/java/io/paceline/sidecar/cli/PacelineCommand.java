@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -87,7 +86,7 @@ public final class PacelineCommand implements Runnable {
                   KeygenCommand.class, KeysCommand.class, TokengenCommand.class, TlsCommand.class)),
           new Group(
               "Other commands",
-              List.of(VersionCommand.class, GenerateCompletion.class, HelpCommand.class)));
+              List.of(VersionCommand.class, CompletionCommand.class, HelpCommand.class)));
 
   private static final List<Class<?>> COMMANDS =
       GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
@@ -115,7 +114,7 @@ public final class PacelineCommand implements Runnable {
   }
 
   private static boolean describesOthers(Class<?> command) {
-    return command == HelpCommand.class || command == GenerateCompletion.class;
+    return command == HelpCommand.class || command == CompletionCommand.class;
   }
 
   /** Returns the command with all of its subcommands. */

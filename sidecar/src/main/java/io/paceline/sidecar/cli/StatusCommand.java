@@ -17,8 +17,9 @@ import picocli.CommandLine.Mixin;
       "Say whether the agent is well.",
       "An agent is well if its catalog is current, no firewall blocks its gossip, its files and certificates are valid, and"
           + " Consul, if it is used, has its services. Otherwise the command lists the problems"
-          + " and exits with code 11. Failed members and unhealthy instances are shown, but are"
-          + " not problems of the agent."
+          + " and exits with code 11. Failed members, the services that are down with them,"
+          + " unhealthy instances and senders with another gossip key"
+          + " are shown, but are not problems of the agent."
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
@@ -56,8 +57,12 @@ final class StatusCommand implements Callable<Integer> {
             text(catalog, "State"),
             named(members, "alive").size(),
             named(members, "failed"),
+            AgentJson.objects(overview.get("Down")).stream()
+                .map(one -> text(one, "Service"))
+                .toList(),
             instances,
             unhealthy,
+            AgentJson.texts(overview, "Warnings"),
             problems);
     agent.print(AgentJson.write(status), answer -> status.asText());
     return (problems.isEmpty() ? ExitCode.OK : ExitCode.UNWELL).status();
@@ -78,8 +83,10 @@ final class StatusCommand implements Callable<Integer> {
       String catalog,
       int aliveMembers,
       List<String> failedMembers,
+      List<String> downServices,
       int instances,
       List<String> unhealthyInstances,
+      List<String> warnings,
       List<String> problems) {
 
     String asText() {
@@ -87,8 +94,12 @@ final class StatusCommand implements Callable<Integer> {
       lines.add("Agent:      %s in %s, version %s".formatted(node, datacenter, version));
       lines.add("Gossip:     " + (encrypted ? "encrypted" : "not encrypted"));
       lines.add("Members:    " + aliveMembers + " alive" + andAlso(failedMembers, "failed"));
-      lines.add("Catalog:    " + catalog);
+      lines.add(
+          "Catalog:    "
+              + catalog
+              + andAlso(downServices, downServices.size() == 1 ? "service down" : "services down"));
       lines.add("Instances:  " + instances + " here" + andAlso(unhealthyInstances, "not passing"));
+      warnings.forEach(warning -> lines.add("Warning:    " + warning));
       lines.add("");
       lines.add(node + (problems.isEmpty() ? " is well." : " is not well:"));
       problems.forEach(problem -> lines.add("- " + problem));

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "why",
     description = {
       "Explain why a member has failed, or why instances of a service are out.",
-      "The command prints the evidence, and ends with a conclusion."
+      "The command begins with what 'paceline status' reports, such as a firewall or a wrong key."
+          + " It then prints the evidence, and ends with a conclusion."
     },
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline why web-3", "paceline why billing"},
@@ -41,15 +44,25 @@ final class WhyCommand implements Callable<Integer> {
     String encoded = AgentClient.encode(name);
     Optional<String> history =
         service ? Optional.empty() : client.find("/v1/paceline/why/" + encoded);
+    JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
     if (history.isPresent()) {
-      agent.print(history.get(), json -> ofMember(name, json));
+      agent.print(history.get(), json -> ofAgent(overview) + ofMember(name, json));
       return ExitCode.OK.status();
     }
-    JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
     ServiceDiagnosis diagnosis =
         ServiceDiagnosis.of(name, overview, () -> client.get("/v1/health/service/" + encoded));
-    agent.print(diagnosis.toJson(), json -> diagnosis.toText());
+    agent.print(diagnosis.toJson(), json -> ofAgent(overview) + diagnosis.toText());
     return ExitCode.OK.status();
+  }
+
+  /** A firewall or a wrong key may be the cause, although no history shows it. */
+  private static String ofAgent(JsonObject overview) {
+    String lines =
+        Stream.of("Problems", "Warnings")
+            .flatMap(field -> AgentJson.texts(overview, field).stream())
+            .map(text -> "- " + DisplayText.line(text) + "\n")
+            .collect(Collectors.joining());
+    return lines.isEmpty() ? "" : "This agent reports:\n" + lines + "\n";
   }
 
   static String ofMember(String name, String json) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.testing.Secrets;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -31,6 +32,8 @@ class DiagnosisCommandsTest {
           Agent c = Agents.start("c", seed)) {
         try (Agent d = Agents.start("d", seed)) {
           Agents.put(d, "service/register", "{'Name':'billing','ID':'b-2','Tags':['v2']}");
+          Agents.put(d, "service/register", "{'Name':'mail'}");
+          await().until(() -> run(a, "services").out().contains("mail"));
           await().until(() -> run(a, "why billing").out().contains("1 of 2 instances healthy"));
           assertThat(run(a, "services --status passing --tag v2 --node d").out())
               .contains("b-2")
@@ -46,6 +49,7 @@ class DiagnosisCommandsTest {
             .contains("billing has no healthy instance; b-1 on a is out, like 1 more");
         assertThat(run(a, "why billing --json").out()).contains("\"Status\":\"lost\"");
         assertThat(run(a, "why " + b.name() + "-unknown").status()).isEqualTo(6);
+        await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
         await().until(() -> run(a, "status").status() == 0);
         assertThat(run(a, "status").out())
             .contains("1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is well.");
@@ -62,6 +66,23 @@ class DiagnosisCommandsTest {
       assertThat(status.status()).isEqualTo(11);
       assertThat(status.out()).contains("a is not well:", "web.yaml:1:");
       await().until(() -> run(agent, "status").out().contains("- could not join 127.0.0.1:1: "));
+      assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
+    }
+  }
+
+  @Test
+  void a_sender_with_another_key_is_named_but_cannot_make_the_status_fail() throws Exception {
+    Path ours = Secrets.write(directory.resolve("ours"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
+    Path other = Secrets.write(directory.resolve("other"), "[\"AAECAwQFBgcICQoLDA0ODw==\"]");
+    try (Agent a = Agents.start("a", "--key-file " + ours);
+        Agent b = Agents.start("b", "--key-file " + other)) {
+      await().until(() -> run(a, "status").status() == 0);
+      assertThat(run(b, "join 127.0.0.1:" + a.gossipAddress().getPort()).status()).isNotZero();
+
+      String warning = "rejected gossip from 127.0.0.1:\\d+: it has another gossip key";
+      await().untilAsserted(() -> assertThat(run(a, "status").out()).containsPattern(warning));
+      assertThat(run(a, "status").status()).isZero();
+      assertThat(run(a, "why a").out()).containsPattern(warning);
     }
   }
 

@@ -19,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,6 +67,29 @@ class OperatorIT {
     HttpResponse<String> held = get(b, "/v1/event/list?wait=50ms&index=" + index);
     assertThat(held.body()).isEqualTo(list.body());
     assertThat(get(b, "/v1/event/list?name=none").body()).isEqualTo("[]");
+  }
+
+  @Test
+  @Interop
+  void the_shell_completes_the_names_of_members() {
+    String script =
+        """
+        program=("$@")
+        paceline() { "${program[@]}" "$@"; }
+        source <(paceline generate-completion)
+        for COMP_LINE in 'paceline why b' 'paceline query --node a' 'paceline why --js'; do
+          COMP_WORDS=($COMP_LINE) COMPREPLY=()
+          COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+          $(complete -p paceline | grep -o '_complete\\w*')
+          echo "${COMPREPLY[@]}"
+        done
+        """;
+    List<String> command =
+        new ArrayList<>(List.of(RealProgram.BASH.path().toString(), "-c", script, "bash"));
+    command.addAll(PacelineJar.program());
+    ProcessBuilder bash = PacelineJar.process(command);
+    bash.environment().put("PACELINE_HTTP_ADDR", a.http());
+    assertThat(PacelineJar.succeed(bash).lines()).containsExactly("b", "a", "--json");
   }
 
   @Test

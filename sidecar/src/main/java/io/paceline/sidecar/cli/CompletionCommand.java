@@ -1,0 +1,48 @@
+package io.paceline.sidecar.cli;
+
+import java.io.PrintWriter;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+@Command(
+    name = "generate-completion",
+    description = {
+      "Print a completion script for bash and zsh.",
+      "The script completes commands, options and the names of members. It gets the names from"
+          + " the agent that 'paceline members' reaches without options. To use it in the"
+          + " current shell, run `source <(paceline generate-completion)`."
+    },
+    mixinStandardHelpOptions = true)
+final class CompletionCommand implements Runnable {
+  /**
+   * picocli's script knows only fixed words. Peers choose their own names, so this addition offers
+   * only those in which the shell finds nothing to expand.
+   */
+  private static final String MEMBERS =
+      """
+      function _complete_paceline_with_members() {
+        local word=${COMP_WORDS[COMP_CWORD]} names
+        case "${COMP_WORDS[1]} ${COMP_WORDS[COMP_CWORD-1]} $word" in
+          *" "*" -"* | *" --http-"* | *" ${COMP_WORDS[0]} "* | "why --service "*)
+            _complete_paceline ;;
+          "why "* | "rtt "* | "force-leave "* | "query --node "* | "services --node "*)
+            names=$("${COMP_WORDS[0]}" members 2>/dev/null | sed -En '2,$s/^([[:alnum:]._-]+)  .*/\\1/p')
+            COMPREPLY=($(compgen -W "$names" -- "$word")) ;;
+          *)
+            _complete_paceline ;;
+        esac
+      }
+      complete -F _complete_paceline_with_members -o default paceline
+      """;
+
+  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+  @Override
+  public void run() {
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(AutoComplete.bash(spec.root().name(), spec.root().commandLine()) + "\n" + MEMBERS);
+    out.flush();
+  }
+}
