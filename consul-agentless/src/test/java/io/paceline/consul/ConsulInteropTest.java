@@ -10,6 +10,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
@@ -124,6 +125,16 @@ class ConsulInteropTest {
     servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
     // The last write of the server's own start, which may come after it is ready.
     await().until(() -> consul.log().contains("anti-entropy synced"));
+  }
+
+  @Test
+  void service_whose_name_is_no_clean_path_is_read() throws Exception {
+    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+      get(registration.register(ServiceInstance.builder("a//b").id("unclean").port(80).build()));
+      ServiceCatalog catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+
+      await().untilAsserted(() -> assertThat(catalog.lookup("a//b").entries()).hasSize(1));
+    }
   }
 
   @Test

@@ -47,6 +47,12 @@ import org.jspecify.annotations.Nullable;
  *       again.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
+ *   <li>A request that waits is always a stale read, so that the probed server holds it. A server
+ *       forwards any other read, which then hangs for up to 40 s if the leader is cut off, while
+ *       the probes report the new leader. In the other consistency modes, each change is therefore
+ *       read again from the leader before it counts.
+ *   <li>A server ends a wait early and without a new index when it restores a backup. It still
+ *       sends the old result, so the query starts over at 0.
  * </ol>
  *
  * <p>An agent has no log to lag behind or to lose, so none of its results needs a confirmation. It
@@ -82,6 +88,7 @@ final class BlockingQuery {
   private ConsulIndex index = ConsulIndex.START;
   private long sentAt;
   private boolean blocking;
+  private long waitEndsAt;
   private boolean needsConfirmation;
 
   private @Nullable List<ServiceEntry> entries;
@@ -117,6 +124,9 @@ final class BlockingQuery {
 
   /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
   long reserve(long nowNanos) {
+    if (needsConfirmation) {
+      return 0; // it completes a request that was counted
+    }
     if (nowNanos - idleSince >= MINUTE) {
       idleSince = nowNanos;
       idleResponses = 0;
@@ -152,15 +162,24 @@ final class BlockingQuery {
   private ConsulRequest request(boolean blocks, long nowNanos) {
     sentAt = nowNanos;
     blocking = blocks;
+    waitEndsAt = nowNanos + wait.get().toNanos();
     ConsulRequest request =
         ConsulRequest.get(
                 blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
-            .with(needsConfirmation ? ReadConsistency.CONSISTENT : consistency);
+            .with(mode());
     return !blocking
         ? request
         : request
             .with("index", Long.toString(index.value()))
             .with("wait", wait.get().toMillis() + "ms");
+  }
+
+  /** Returns the consistency mode of the current request. */
+  private ReadConsistency mode() {
+    if (needsConfirmation) {
+      return ReadConsistency.CONSISTENT;
+    }
+    return blocking && kind == ServerKind.CONSUL ? ReadConsistency.STALE : consistency;
   }
 
   private Duration deadline() {
@@ -191,16 +210,19 @@ final class BlockingQuery {
           Kind.DENIED, "the token may not read the services or nodes of " + this);
     }
     boolean confirmed = needsConfirmation;
+    ReadConsistency mode = mode();
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
     boolean knowsLeader = headers.knownLeader().orElse(false);
     boolean mayBeReplaying =
         knowsLeader && !trusted && sawFailure && consistency != ReadConsistency.CONSISTENT;
     boolean mayBeBehind =
-        entries != null && changed && (found.isEmpty() || foundIndex < entriesIndex);
+        entries != null
+            && changed
+            && (found.isEmpty() || foundIndex < entriesIndex || mode != consistency);
     needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
-      index = index.next(headers.index());
+      index = isInterrupted(nowNanos, foundIndex) ? ConsulIndex.START : index.next(headers.index());
     }
     if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;
@@ -211,7 +233,7 @@ final class BlockingQuery {
     }
     // A server fills in the headers before it blocks, and again only after a change.
     long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
-    observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
+    observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, mode));
     trusted |= knowsLeader && !needsConfirmation;
     unconfirmed = needsConfirmation;
     failure = null;
@@ -222,6 +244,13 @@ final class BlockingQuery {
     entries = found;
     entriesIndex = foundIndex;
     return true;
+  }
+
+  private boolean isInterrupted(long nowNanos, long foundIndex) {
+    return kind == ServerKind.CONSUL
+        && blocking
+        && foundIndex == index.value()
+        && nowNanos - waitEndsAt < 0;
   }
 
   /**
@@ -281,6 +310,11 @@ final class BlockingQuery {
   /** Returns whether the last request failed. */
   boolean isFailing() {
     return failure != null;
+  }
+
+  /** Returns whether the last request got no response. */
+  boolean isUnanswered() {
+    return failure == Kind.UNREACHABLE;
   }
 
   Freshness freshness(long nowNanos) {

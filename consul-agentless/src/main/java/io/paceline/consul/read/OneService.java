@@ -19,19 +19,18 @@ import java.util.regex.Pattern;
 record OneService(String name, ServerGroup servers) implements CatalogPart {
   private static final String NO_NODE = "_none";
 
-  /** Servers reject a path with other characters, and redirect one with an empty or dot segment. */
+  /** Servers reject a path with other characters. */
   private static final Pattern PRINTABLE =
       Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]{1," + Names.BYTES_MAX + "}");
 
-  private static final Pattern REDIRECTED = Pattern.compile("(^|/)\\.{0,2}(/|$)");
+  /** A proxy may resolve a dot segment, which would let a client choose another endpoint. */
+  private static final Pattern DOT_SEGMENT = Pattern.compile("(^|/)\\.{1,2}(/|$)");
 
-  /**
-   * Returns whether a request can name the service, whichever release of Go has built the servers.
-   */
+  /** Returns whether a request can name the service. */
   static boolean canRead(String name) {
     return !name.equals(CatalogSource.ALL)
         && PRINTABLE.matcher(name).matches()
-        && !REDIRECTED.matcher(name).find();
+        && !DOT_SEGMENT.matcher(name).find();
   }
 
   @Override

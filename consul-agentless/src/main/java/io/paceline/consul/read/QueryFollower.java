@@ -39,6 +39,7 @@ final class QueryFollower {
   private final Alarm pause;
   private CatalogPart.@Nullable Result result;
   private @Nullable Pending<CatalogPart.Result> request;
+  private long failedAt;
   private boolean warned;
 
   /** Creates a follower that calls the listener after each response and each failure. */
@@ -109,11 +110,20 @@ final class QueryFollower {
     }
   }
 
-  /** Ends the backoff after a failure. */
-  void retryNow() {
-    if (pause.isSet() && query.isFailing()) {
+  /**
+   * Ends the backoff if a successful probe shows that its cause is over. A request from the time of
+   * an outage may time out after the first such probe.
+   */
+  void onServerResponds(boolean afterOutage) {
+    if (pause.isSet()
+        && (afterOutage ? query.isFailing() : query.isUnanswered() && hasWaitedForAProbe())) {
       startOver();
     }
+  }
+
+  /** Keeps the first retries spread out, because a server's restart breaks all queries at once. */
+  private boolean hasWaitedForAProbe() {
+    return now() - failedAt >= context.monitor().interval().toNanos() / 2;
   }
 
   /**
@@ -162,6 +172,7 @@ final class QueryFollower {
             context.kind().source(),
             e.getMessage());
     warned |= ownFault;
+    failedAt = now();
     // A confirmation fails at any server if the leader is at fault. And what one agent does not
     // know although it passes the probe, the others do not know either.
     if (ServerGroup.mayWorkElsewhere(e)

@@ -147,8 +147,8 @@ final class ReadEngine {
       if (probed != null && !scheduler.isOverdue(query)) {
         query.onProbe(probed);
       }
-      if (monitor.isInContact() && !wasInContact) {
-        query.retryNow();
+      if (monitor.isInContact()) {
+        query.onServerResponds(/* afterOutage= */ !wasInContact);
       }
     }
     wasInContact = monitor.isInContact();

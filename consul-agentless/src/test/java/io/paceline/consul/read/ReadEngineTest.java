@@ -8,6 +8,7 @@ import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which requests a catalog sends, and what it says about its own knowledge, in virtual time. */
@@ -186,7 +188,7 @@ final class ReadEngineTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"*", "..", "a//b", "a\nb", ""})
+  @ValueSource(strings = {"*", "..", "a/../b", "a\nb", ""})
   void name_that_no_request_can_carry_is_absent_and_loads_nothing(String name) {
     reader.catalog.watch(name, event -> {}, Runnable::run);
     assertThat(reader.current(name).isAbsent()).isTrue();
@@ -224,6 +226,19 @@ final class ReadEngineTest {
     lists.close();
     reader.within(2, () -> reader.catalog.snapshot().freshness().isUnknown());
     check.run();
+  }
+
+  @Test
+  void name_that_the_servers_redirect_is_unknown_and_does_not_count_against_them() {
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(301, "Moved Permanently"))
+                .filter(moved -> request.segments().contains("a//b"));
+    reader.catalog.lookup("a//b");
+    reader.pass(5);
+
+    assertThat(reader.shown("a//b").isUnknown()).isTrue();
+    assertThat(reader.driver.servers().order(null)).hasSize(3);
   }
 
   @Test
@@ -293,6 +308,41 @@ final class ReadEngineTest {
     put(consul, "web", 81);
 
     reader.within(30, () -> port("web") == 81);
+  }
+
+  @ParameterizedTest
+  @EnumSource(ReadConsistency.class)
+  @Promise("A4")
+  void query_does_not_keep_waiting_at_a_leader_that_is_cut_off(ReadConsistency mode) {
+    ModelServer leader = consul.leader().orElseThrow();
+    reader =
+        new ReadingProcess(
+            consul, ConsulToken.NONE, ConsulCatalogConfig.builder().consistency(mode).build());
+    reader.driver.silentServers.add(leader.address()); // so the reader uses a follower
+    reader.catalog.retain("web", Scope.LOCAL);
+    reader.pass(30);
+
+    reader.driver.requests.clear();
+    leader.setIsolated(true);
+    reader.within(7, () -> consul.leader().isPresent());
+    put(consul, "web", 81);
+
+    reader.within(2, () -> port("web") == 81);
+    assertThat(reader.requests("/service/web?consistent").isEmpty())
+        .as("the leader was not asked")
+        .isEqualTo(mode == ReadConsistency.STALE);
+  }
+
+  @Test
+  void restored_backup_is_noticed_although_no_probe_sees_an_index_go_back() {
+    ConsulModel.Backup backup = consul.backup();
+    put(consul, "web", 81);
+    reader.current("web");
+    reader.pass(2);
+
+    consul.restore(backup);
+
+    reader.within(2, () -> port("web") == 80);
   }
 
   @Test
