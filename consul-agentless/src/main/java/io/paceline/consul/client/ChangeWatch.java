@@ -1,5 +1,6 @@
 package io.paceline.consul.client;
 
+import io.paceline.catalog.Subscription;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
@@ -13,14 +14,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Repeats a stale blocking query, so that an engine learns of a change without polling. A response
  * is only a hint: it may be outdated or repeat the previous one, and a frozen server sends none.
- * The engine must therefore confirm a change before it acts. This class belongs to the driver's
- * thread.
+ * The engine must therefore confirm a change before it acts.
+ *
+ * <p>The watch has no probe. It stays with the server that gets this process's other requests, and
+ * starts over when they fail over or recover. So each renewal of a session also tests the watch's
+ * server. This class belongs to the driver's thread.
  */
 public final class ChangeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
-
-  /** The longest wait. This watch has no probe, so it notices a frozen server only by a timeout. */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
   private static final Duration GAP = Duration.ofSeconds(1);
 
@@ -36,24 +37,55 @@ public final class ChangeWatch implements AutoCloseable {
   private final Backoff backoff;
   private final Alarm next;
 
-  private ConsulAddress server;
-  private long index; // valid for that server only
+  private final Duration waitMax;
+  private final List<Subscription> subscriptions;
+
+  private long index; // valid for the current server only
   private Pending<?> running = Pending.done();
   private boolean closed;
 
-  /** Starts watching the path below {@code /v1}. */
-  public ChangeWatch(ServerGroup servers, List<String> path, Listener listener) {
+  /**
+   * Starts watching the path below {@code /v1}. A server holds a query for at most {@code waitMax}.
+   */
+  public ChangeWatch(ServerGroup servers, List<String> path, Duration waitMax, Listener listener) {
     this.servers = servers;
     this.path = path;
     this.listener = listener;
     this.backoff = Backoff.withFullJitter(GAP, Duration.ofSeconds(30), servers.random());
-    this.server = servers.pick(null);
+    this.waitMax = waitMax;
     this.next = new Alarm(servers.driver(), this::ask);
+    this.subscriptions =
+        List.of(
+            servers.onSwitch(this::startOver),
+            servers.onRecovery(() -> servers.driver().execute(this::onRecovery)));
     next.set(GAP.toNanos());
   }
 
+  /**
+   * Returns whether a query is waiting for a change. Between two queries, a restored backup goes
+   * unnoticed.
+   */
+  public boolean isWaiting() {
+    return index > 0 && running.isOpen();
+  }
+
+  private void startOver() {
+    index = 0;
+    if (running.isOpen()) { // a backoff continues, in case every server is failing
+      running.cancel();
+      askAgain(0);
+    }
+  }
+
+  private void onRecovery() {
+    startOver();
+    askAgain(0);
+  }
+
   private void ask() {
-    Duration wait = Collections.min(List.of(servers.blockingWait(), WAIT_MAX));
+    ConsulAddress server = servers.current();
+
+    Duration wait = Collections.min(List.of(servers.blockingWait(), waitMax));
     Duration deadline = ConsulRequest.blockingDeadline(servers.config(), wait);
     ConsulRequest query =
         ConsulRequest.get(deadline, path.toArray(String[]::new))
@@ -68,7 +100,7 @@ public final class ChangeWatch implements AutoCloseable {
                   return response.headers().index().orElse(0);
                 });
     running = answered;
-    answered.onResult(this::onIndex, this::onFailure);
+    answered.onResult(this::onIndex, e -> onFailure(server, e));
   }
 
   /** Resets an index that has gone backwards, as Consul's documentation requires. */
@@ -80,9 +112,12 @@ public final class ChangeWatch implements AutoCloseable {
     askAgain(index > 0 ? 0 : backoff.nextNanos());
   }
 
-  private void onFailure(ConsulException e) {
+  private void onFailure(ConsulAddress server, ConsulException e) {
     log.debug("could not watch {}; retrying: {}", path, e.getMessage());
-    server = servers.pick(server);
+    if (ServerGroup.mayWorkElsewhere(e)) {
+      servers.use(servers.pick(server));
+    }
+
     index = 0;
     askAgain(backoff.nextNanos());
   }
@@ -96,6 +131,7 @@ public final class ChangeWatch implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    subscriptions.forEach(Subscription::close);
     next.cancel();
     running.cancel();
   }

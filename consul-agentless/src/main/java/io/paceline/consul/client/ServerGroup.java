@@ -60,6 +60,7 @@ public final class ServerGroup implements AutoCloseable {
   private final AtomicBoolean outage = new AtomicBoolean();
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
 
+  private final List<Runnable> switchListeners = new CopyOnWriteArrayList<>();
   private final Set<CompletableFuture<?>> submitted = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -227,7 +228,7 @@ public final class ServerGroup implements AutoCloseable {
   private Pending<ConsulResponse> failOver(
       Iterator<ConsulAddress> remaining, ConsulRequest request) {
     ConsulAddress server = remaining.next();
-    lastUsed = server;
+    use(server);
     return sendTo(server, request)
         .recover(
             e -> {
@@ -237,6 +238,29 @@ public final class ServerGroup implements AutoCloseable {
               log.debug("{} at {} failed: {}", request, server, e.getMessage());
               return failOver(remaining, request);
             });
+  }
+
+  /** Returns the server that {@link #send} tries first. Call it on the driver's thread. */
+  ConsulAddress current() {
+    List<ConsulAddress> available = order(null);
+    if (lastUsed == null || !available.contains(lastUsed)) {
+      use(available.get(0));
+    }
+    return requireNonNull(lastUsed);
+  }
+
+  /** Makes this server the current one. Call it on the driver's thread. */
+  void use(ConsulAddress server) {
+    if (!server.equals(lastUsed)) {
+      lastUsed = server;
+      switchListeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Runs the listener on the driver's thread when another server becomes the current one. */
+  Subscription onSwitch(Runnable listener) {
+    switchListeners.add(listener);
+    return () -> switchListeners.remove(listener);
   }
 
   /**
@@ -351,6 +375,11 @@ public final class ServerGroup implements AutoCloseable {
     String text = server + " answers " + response.status() + " to " + request;
     boolean denied = response.mentions("Permission denied"); // in a transaction it is a 409
     Kind kind = denied ? Kind.DENIED : response.failure();
+    // Servers built with Go before 1.22 redirect a name such as "a//b", although it is escaped.
+    if (response.status() / 100 == 3
+        && request.segments().stream().anyMatch(s -> s.contains("/"))) {
+      kind = Kind.REJECTED;
+    }
     return new ConsulException(kind, text + ": " + response.reason());
   }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * The process of rank r sweeps every 30 s · (r + 1)². So each one sweeps eventually, but a cluster
  * of any size sweeps less than twice in 30 s (rule A8). The rank comes from the gossip membership.
  * A process without peers in gossip takes it from the {@link SessionQueue}, which also starts a
- * sweep as soon as a session ends.
+ * sweep as soon as a session ends. With gossip, the first process uses that watch while a node
+ * depends on its session alone.
  */
 public final class DeadPeerReaper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
@@ -115,6 +117,10 @@ public final class DeadPeerReaper implements AutoCloseable {
 
     long waitNanos() {
       return Math.max(inspectAt - now(), report == Report.NONE ? pausedUntil - now() : 0);
+    }
+
+    boolean awaitsRemoval() {
+      return inspectAt == removeAt;
     }
 
     /** Returns false once the member has come back, which may happen during an inspection. */
@@ -325,10 +331,12 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   private Pending<Done> onLists(Map<String, Long> versions, List<String> holders) {
-    if (hasGossipPeers()) {
-      queue.close();
-    } else {
+    if (!hasGossipPeers()) {
       queue.lineUp(holders);
+    } else if (sweepRank() == 0 && holders.stream().anyMatch(versions::containsKey)) {
+      queue.lead(holders);
+    } else {
+      queue.close();
     }
     Set<String> running = Set.copyOf(holders);
     int rank = Math.min(sweepRank(), RANKS - 1);
@@ -341,7 +349,33 @@ public final class DeadPeerReaper implements AutoCloseable {
             known.inspectAt = now() + Math.min(known.inspectAt - now(), SWEEP_INTERVAL / 2);
           }
         });
-    return Pending.done();
+    return verifyMarks(versions.keySet());
+  }
+
+  /**
+   * Inspects the orphans again whose mark is gone. A restored backup undoes it without a new
+   * version.
+   */
+  private Pending<Done> verifyMarks(Set<String> listed) {
+    List<String> marked =
+        orphans.values().stream()
+            .filter(Orphan::awaitsRemoval)
+            .map(orphan -> orphan.member)
+            .filter(listed::contains)
+            .toList();
+    if (marked.isEmpty()) {
+      return Pending.done();
+    }
+    return peers
+        .notCritical(marked)
+        .map(
+            unmarked -> {
+              unmarked.stream()
+                  .map(orphans::get)
+                  .filter(Objects::nonNull)
+                  .forEach(orphan -> orphan.inspectAt = now());
+              return Done.DONE;
+            });
   }
 
   private void onSweepFailure(ConsulException e) {

@@ -1,5 +1,7 @@
 package io.paceline.consul.reap;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.HealthStatus;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -20,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -80,6 +83,25 @@ final class PeerNodes {
                 memberOf(node).ifPresent(member -> versions.put(member, node.modifyIndex()));
               }
               return versions;
+            });
+  }
+
+  /** Returns those of the members whose liveness check is not critical, by a stale read. */
+  Pending<List<String>> notCritical(List<String> members) {
+    return servers
+        .send(staleRead("health", "state", "critical").with("node-meta", "agentless:paceline"))
+        .map(
+            response -> {
+              Set<List<String>> critical =
+                  response.asList(CheckJson.class).stream()
+                      .map(check -> List.of(check.node(), check.checkId()))
+                      .collect(toSet());
+              return members.stream()
+                  .filter(
+                      member ->
+                          !critical.contains(
+                              List.of(nodeName(member), NodeIdentity.livenessId(member))))
+                  .toList();
             });
   }
 

@@ -4,6 +4,7 @@ import io.paceline.consul.client.ChangeWatch;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.status.ConsulException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionQueue implements AutoCloseable {
   private static final List<String> ALL_SESSIONS = List.of("session", "list");
+
+  /** A process without a session notices a frozen server only when its watch times out. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
   private final ServerGroup servers;
   private final PeerNodes peers;
@@ -53,10 +57,21 @@ final class SessionQueue implements AutoCloseable {
       next = List.of("session", "node", peers.nodeName(before));
       watched = Set.of(before);
     }
+    watch(next);
+  }
+
+  /** Takes the first place, for a process that gossip has ranked first. */
+  void lead(List<String> holders) {
+    position = 0;
+    watched = Set.copyOf(holders);
+    watch(ALL_SESSIONS);
+  }
+
+  private void watch(List<String> next) {
     if (watch == null || !next.equals(path)) {
       stopWatching();
       path = next;
-      watch = new ChangeWatch(servers, path, this::onSessions);
+      watch = new ChangeWatch(servers, path, WAIT_MAX, this::onSessions);
     }
   }
 

@@ -43,12 +43,14 @@ import org.slf4j.LoggerFactory;
  * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
  * the latest desired state and runs those of the {@linkplain Task tasks} that are due. Each task
  * fails independently, and is retried indefinitely with its own backoff. Only the renewal of the
- * {@link Session} and a watch of the node's checks run concurrently with the rounds.
+ * {@link Session} and the watches of the node run concurrently with the rounds.
  *
- * <p>Unchanged entries are not rewritten; only a comparison every 30 s ± 20 % detects their loss.
- * It uses a stale read and confirms differences with the leader, because a follower may lack the
- * last write. Other processes may have lost their entries too, so a repair waits for a random part
- * of the time that {@code expectedProcesses} need at 100 writes per second.
+ * <p>Unchanged entries are not rewritten; a comparison detects their loss. It follows about 10 s
+ * after a watch has reported a change of the node, because that may have been a restored backup, or
+ * an old write that a frozen server has executed late. It uses a stale read and confirms
+ * differences with the leader, because a follower may lack the last write. Other processes may have
+ * lost their entries too, so a repair waits for a random part of the time that {@code
+ * expectedProcesses} need at 100 writes per second.
  */
 public final class RegistrationEngine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
@@ -58,6 +60,13 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
+
+  /** The interval of comparisons while the watches are reliable, and report no change. */
+  private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
+
+  /** The delay from a change to its comparison, which would remove leftovers if it came earlier. */
+  private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
+
   private static final long SPREAD_PER_PROCESS_NANOS = SECOND / 100;
   private static final long SPREAD_MAX_NANOS = 30 * SECOND;
   private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
@@ -139,7 +148,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
   private @Nullable ConsulException nodeRefusal; // in the last round
-  private @Nullable ChangeWatch livenessWatch;
+  private List<ChangeWatch> watches = List.of();
+
   private boolean closed;
 
   /**
@@ -232,6 +242,14 @@ public final class RegistrationEngine implements AutoCloseable {
         && verify.problem == null
         && node.isLivenessLost(response.asList(CheckJson.class))) {
       verify.dueIn(0);
+    }
+    onNodeChanged();
+  }
+
+  private void onNodeChanged() {
+
+    if (verify.problem == null) {
+      verify.dueNoLaterThan(VERIFY_CHANGE_NANOS + servers.random().nextLong(2 * SECOND));
       scheduleRound();
     }
   }
@@ -474,19 +492,33 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private void onAlive() {
     stage = Stage.ALIVE;
-    if (livenessWatch == null && !closed) {
-      livenessWatch =
-          new ChangeWatch(servers, List.of("health", "node", node.name()), this::onChecks);
+    if (watches.isEmpty() && !closed) {
+      watches =
+          List.of(watch("health", this::onChecks), watch("catalog", response -> onNodeChanged()));
     }
+  }
+
+  private ChangeWatch watch(String api, ChangeWatch.Listener listener) {
+    return new ChangeWatch(servers, List.of(api, "node", node.name()), VERIFY_WATCHED, listener);
   }
 
   // Verifying.
 
   private Pending<Done> verify() {
-    verify.dueIn(verifyInterval());
+    verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
     return drift(ReadConsistency.STALE)
         .then(seen -> seen.isNone() ? Pending.of(seen) : drift(ReadConsistency.CONSISTENT))
         .then(confirmed -> Pending.done().thenRun(() -> repair(confirmed)));
+  }
+
+  /**
+   * Returns whether the watches will report the next change. Without the renewals of a session,
+   * nothing tests their server.
+   */
+  private boolean isWatched() {
+    return stage == Stage.ALIVE
+        && !node.isManagedByServers()
+        && watches.stream().allMatch(ChangeWatch::isWaiting);
   }
 
   /**
@@ -563,9 +595,7 @@ public final class RegistrationEngine implements AutoCloseable {
     closed = true;
     nextRound.cancel();
     recoveries.close();
-    if (livenessWatch != null) {
-      livenessWatch.close();
-    }
+    watches.forEach(ChangeWatch::close);
   }
 
   /** Stops without another request. The node stays until its session ends. */

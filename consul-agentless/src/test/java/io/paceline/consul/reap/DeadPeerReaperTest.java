@@ -151,6 +151,21 @@ final class DeadPeerReaperTest {
   }
 
   @Test
+  void mark_that_a_restored_backup_has_undone_is_written_again_when_the_session_ends() {
+    ConsulModel.Backup backup = consul.backup();
+    freeze("m9");
+    members.set(9, member("m9", Status.FAILED));
+    restartReapers();
+    run(Duration.ofMinutes(2));
+    assertThat(consul.status("paceline-m9", "m9:liveness")).isEqualTo("critical");
+
+    consul.restore(backup);
+    run(Duration.ofSeconds(55));
+
+    assertThat(consul.status("paceline-m9", "m9:liveness")).isEqualTo("critical");
+  }
+
+  @Test
   void member_that_was_cut_off_marks_no_peer_before_it_has_caught_up() {
     gossipIsCurrent = false;
     declareDead("m3");

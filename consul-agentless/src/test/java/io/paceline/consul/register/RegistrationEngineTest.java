@@ -112,6 +112,36 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  @Promise("A7")
+  void write_that_a_frozen_server_executes_late_is_undone_soon() {
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+    ModelServer used =
+        consul.servers().stream().filter(one -> one.openRequests() > 0).findFirst().orElseThrow();
+    used.setFrozen(true);
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(20));
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+
+    used.setFrozen(false);
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    run(Duration.ofSeconds(13));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void idle_node_is_read_about_once_a_minute() {
+    want(service("a"));
+    run(Duration.ofMinutes(1));
+    driver.requests.clear();
+
+    run(Duration.ofMinutes(30));
+
+    assertThat(count("GET")).isLessThan(40);
+  }
+
+  @Test
   void new_address_is_written_and_the_node_keeps_its_session_and_services() {
     want(service("a"));
     run(Duration.ofSeconds(2));
