@@ -39,6 +39,17 @@ final class MemberCopies {
       Cause.NOT_WRITTEN.unknown(
           "the prepared query has selected only instances that gossip contradicts");
 
+  /** An instance at one address and port. A copy has an original only if all of these agree. */
+  private record Endpoint(String identity, Optional<String> address, int port) {
+    static Endpoint of(InstanceIdentity identity, ServiceEntry entry) {
+      return new Endpoint(identity.key(), entry.instance().address(), entry.instance().port());
+    }
+
+    static Endpoint ofOriginal(ServiceEntry original) {
+      return of(InstanceIdentity.ofGossip(original), original);
+    }
+  }
+
   private final CatalogSnapshot gossip;
   private final Function<String, Optional<ClusterMember>> members;
   private final String cluster;
@@ -87,11 +98,14 @@ final class MemberCopies {
     if (copies.entries().stream().noneMatch(wrong)) {
       return copies;
     }
-    Map<String, ServiceEntry> originals =
-        byIdentity(gossip.service(copies.service()), InstanceIdentity::ofGossip);
+    Map<Endpoint, ServiceEntry> originals = new HashMap<>();
+    gossip
+        .service(copies.service())
+        .entries()
+        .forEach(one -> originals.put(Endpoint.ofOriginal(one), one));
     List<ServiceEntry> corrected = new ArrayList<>();
     for (ServiceEntry copy : copies.entries()) {
-      ServiceEntry original = originals.get(identityOf(copy).key());
+      ServiceEntry original = originals.get(Endpoint.of(identityOf(copy), copy));
       if (!wrong.test(copy)) {
         corrected.add(copy);
       } else if (original != null && !hasGoneOwner(copy) && !hasMovedOwner(copy)) {
@@ -139,8 +153,6 @@ final class MemberCopies {
   private static boolean isSelectedAlike(ServiceInstance original, ServiceInstance copy) {
     return original.health() == copy.health()
         && original.drainingUntil().isPresent() == copy.drainingUntil().isPresent()
-        && original.address().equals(copy.address())
-        && original.port() == copy.port()
         && (original.enableTagOverride() || original.tags().equals(copy.tags()));
   }
 
@@ -164,27 +176,24 @@ final class MemberCopies {
 
   /**
    * Returns a predicate for the copies that their owner has withdrawn. The owner is in gossip, but
-   * the original is gone or takes no calls, or the owner has moved to another address.
+   * the original is gone or takes no calls, or it has moved to another address or port.
    */
   private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
-    Set<String> serving = identities(originals, MemberCopies::takesCalls);
-    Set<String> healthy = identities(originals, MemberCopies::isHealthy);
+    Set<Endpoint> serving = endpoints(originals, MemberCopies::takesCalls);
+    Set<Endpoint> healthy = endpoints(originals, MemberCopies::isHealthy);
     return copy -> {
       InstanceIdentity identity = identityOf(copy);
       String owner = identity.member().orElse("");
-      Set<String> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
+      Set<Endpoint> matching = copy.instance().drainingUntil().isPresent() ? healthy : serving;
       return gossip.node(owner).isPresent()
           && (isMember(owner, MemberCopies::registers) || history.hasRegistered(owner))
-          && (hasMovedOwner(copy) || !matching.contains(identity.key()));
+          && (hasMovedOwner(copy) || !matching.contains(Endpoint.of(identity, copy)));
     };
   }
 
-  private static Set<String> identities(ServiceView originals, Predicate<ServiceEntry> filter) {
-    return originals.entries().stream()
-        .filter(filter)
-        .map(entry -> InstanceIdentity.ofGossip(entry).key())
-        .collect(toSet());
+  private static Set<Endpoint> endpoints(ServiceView originals, Predicate<ServiceEntry> filter) {
+    return originals.entries().stream().filter(filter).map(Endpoint::ofOriginal).collect(toSet());
   }
 
   /**
@@ -216,9 +225,9 @@ final class MemberCopies {
 
   /**
    * Returns the freshness of the correction that gossip applies to Consul's view. It depends on
-   * gossip's freshness in two cases. A member that seems to have crashed may still refute that. And
-   * while gossip is stale, a healthy copy without an original is still shown, although its instance
-   * may be gone.
+   * gossip's freshness in three cases. A member that seems to have crashed may still refute that.
+   * While gossip is stale, a member's healthy copy is still shown, although its instance may be
+   * gone. And a view without a healthy instance {@linkplain #freshnessOfDenial may lack one}.
    */
   Freshness freshnessOfCorrection(ServiceView copies) {
     Freshness originals = gossip.service(copies.service()).freshness();
@@ -227,10 +236,24 @@ final class MemberCopies {
     }
     Predicate<ServiceEntry> doubtful = this::hasCrashedOwner;
     if (originals.isStale()) { // if it is unknown, the originals may not have arrived yet
-      Predicate<ServiceEntry> contradicted = withdrawn(copies.service()).or(this::hasFailedOwner);
+      Predicate<ServiceEntry> contradicted =
+          withdrawn(copies.service()).or(this::hasUnreachableOwner);
       doubtful = doubtful.or(contradicted.and(MemberCopies::isHealthy));
     }
-    return copies.entries().stream().anyMatch(doubtful) ? originals : Freshness.CURRENT;
+    if (copies.entries().stream().anyMatch(doubtful)) {
+      return originals;
+    }
+    return hasNoUsableInstance(corrected(copies))
+        ? freshnessOfDenial(originals)
+        : Freshness.CURRENT;
+  }
+
+  /**
+   * Returns how sure it is that no member has an instance which Consul lacks. A member that has not
+   * found its cluster relies on Consul alone, because that state may never end.
+   */
+  static Freshness freshnessOfDenial(Freshness originals) {
+    return originals.isStale() || Cause.LOADING.explains(originals) ? originals : Freshness.CURRENT;
   }
 
   /**
@@ -261,8 +284,12 @@ final class MemberCopies {
         && history.hasLeft(identityOf(copy).member().orElse(""), copy.address());
   }
 
-  private boolean hasFailedOwner(ServiceEntry copy) {
-    return isMember(identityOf(copy).member().orElse(""), owner -> owner.status() == Status.FAILED);
+  /** A member that is cut off knows that long before it has declared each of its peers dead. */
+  private boolean hasUnreachableOwner(ServiceEntry copy) {
+    boolean cutOff = Cause.UNAVAILABLE.explains(gossip.freshness());
+    return isMember(
+        identityOf(copy).member().orElse(""),
+        owner -> owner.status() == Status.FAILED || (cutOff && owner.status() == Status.ALIVE));
   }
 
   private boolean hasCrashedOwner(ServiceEntry copy) {

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.snapshot.Cause;
 import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
@@ -49,11 +48,10 @@ record MergedSnapshot(
     if (!inGossip.isEmpty() || !inConsul.isEmpty()) {
       return view;
     }
-    // While gossip loads, a member may turn out to have an instance that Consul lacks.
-    boolean needsGossip =
-        ownership.of(name) != Ownership.Owner.CONSUL
-            || Cause.LOADING.explains(inGossip.freshness());
-    Freshness ofGossip = needsGossip ? inGossip.freshness() : Freshness.CURRENT;
+    Freshness ofGossip =
+        ownership.of(name) == Ownership.Owner.CONSUL
+            ? MemberCopies.freshnessOfDenial(inGossip.freshness())
+            : inGossip.freshness();
     return view.withFreshness(ofGossip.and(inConsul.freshness()).and(view.freshness()));
   }
 

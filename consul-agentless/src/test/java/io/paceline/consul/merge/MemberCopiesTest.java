@@ -79,7 +79,7 @@ final class MemberCopiesTest {
 
   @Test
   @Promise("A2")
-  void gossip_neither_heals_nor_redirects_a_copy_but_knows_that_it_is_behind() {
+  void gossip_neither_heals_nor_retags_a_copy_but_knows_that_it_is_behind() {
     ServiceEntry copy = copyAt("10.0.0.1");
     ServiceEntry critical =
         ServiceEntry.of(copy.instance().toBuilder().putCheck(CRITICAL).build(), copy.node());
@@ -88,13 +88,17 @@ final class MemberCopiesTest {
     assertThat(withOriginals(WEB.toBuilder()).unwritten(view(critical))).hasSize(1);
     assertThat(withOriginals(WEB.toBuilder()).corrected(view(critical)).entries())
         .containsExactly(critical);
-    for (ServiceInstance.Builder changed :
-        List.of(
-            WEB.toBuilder().address("10.6.6.6"),
-            WEB.toBuilder().port(666),
-            WEB.toBuilder().tags(List.of("primary")))) {
-      assertThat(withOriginals(changed).unwritten(view(copy))).hasSize(1);
-      assertThat(withOriginals(changed).corrected(view(copy)).entries()).containsExactly(copy);
+    MemberCopies retagged = withOriginals(WEB.toBuilder().tags(List.of("primary")));
+    assertThat(retagged.unwritten(view(copy))).hasSize(1);
+    assertThat(retagged.corrected(view(copy)).entries()).containsExactly(copy);
+  }
+
+  @Test
+  @Promise("A2")
+  void copy_is_omitted_but_not_redirected_when_its_original_has_another_address_or_port() {
+    for (ServiceInstance.Builder moved :
+        List.of(WEB.toBuilder().address("10.6.6.6"), WEB.toBuilder().port(666))) {
+      assertThat(withOriginals(moved).corrected(view(copyAt("10.0.0.1"))).entries()).isEmpty();
     }
   }
 

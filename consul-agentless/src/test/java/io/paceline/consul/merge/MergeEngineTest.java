@@ -87,6 +87,16 @@ final class MergeEngineTest {
   }
 
   @Test
+  void member_that_is_cut_off_from_its_peers_doubts_their_copies_and_denies_nothing() {
+    gossip.freshness(Cause.UNAVAILABLE.partial(0, "cut off"));
+
+    assertThat(lookUp("api").freshness().isStale()).isTrue();
+    assertThat(lookUp("db").freshness().isCurrent()).as("no member owns it").isTrue();
+    consul.put("catalog/deregister", "{Node:ext}");
+    assertThat(lookUp("db").freshness().isCurrent()).isFalse();
+  }
+
+  @Test
   void copy_follows_the_state_of_its_owner_although_no_catalog_changes() {
     assertThat(lookUp("api").entries()).hasSize(1);
 
@@ -121,7 +131,7 @@ final class MergeEngineTest {
   @Promise("A2")
   void service_is_stale_from_five_seconds_after_a_change_until_it_is_written() {
     lookUp("api");
-    gossip.put("api", 81);
+    gossip.put("api", 80, "primary");
     reader.pass(4);
     assertThat(merged.lookup("api").freshness().isCurrent()).isTrue();
     reader.pass(2);
@@ -195,11 +205,17 @@ final class MergeEngineTest {
       onChange.accept(member);
     }
 
-    void put(String service, int port) {
+    void put(String service, int port, String... tags) {
       builder.putNode(host);
       builder.put(
           ServiceEntry.of(
-              ServiceInstance.builder(service).id(service).port(port).node("peer").build(), host));
+              ServiceInstance.builder(service)
+                  .id(service)
+                  .port(port)
+                  .tags(tags)
+                  .node("peer")
+                  .build(),
+              host));
       source.publish(builder.snapshot());
     }
 
