@@ -59,6 +59,9 @@ public final class ConsulModel {
   /** Gets each write that the leader has executed, apart from the renewals of sessions. */
   public Consumer<String> writeLog = line -> {};
 
+  /** Gets each write that is executed after its client has stopped waiting for it. */
+  public Consumer<ModelRequest> onLateWrite = request -> {};
+
   private final VirtualTime time;
   private final RandomGenerator random;
   private final List<ModelServer> servers = new ArrayList<>();

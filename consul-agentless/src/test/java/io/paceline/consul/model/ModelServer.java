@@ -23,6 +23,9 @@ public final class ModelServer {
   /** How long a follower still names a leader that has become silent, at Consul's defaults. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(5);
 
+  /** How long a connection between servers survives silence: yamux's keepalive and its timeout. */
+  private static final Duration RPC_KEEPALIVE = Duration.ofSeconds(40);
+
   private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
@@ -192,6 +195,8 @@ public final class ModelServer {
     private boolean knewLeader;
     private Duration lastContact = Duration.ZERO;
     private long restoresSeen;
+    private boolean severed; // from the server that holds it
+    private boolean abandoned; // by its client
 
     private Exchange(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
       this.request = request;
@@ -220,6 +225,9 @@ public final class ModelServer {
         hold(cluster.leader().orElseThrow());
       } else if (inContact) {
         open.remove(this); // the write wakes other requests, which must not dispatch it again
+        if (abandoned) {
+          cluster.onLateWrite.accept(request);
+        }
         onEnd.accept(Optional.of(cluster.withPolicyHeader(cluster.write(request))));
       }
     }
@@ -270,17 +278,22 @@ public final class ModelServer {
       }
     }
 
-    /** A query that was forwarded fails with the connection to the leader. */
+    /**
+     * A forwarded query fails with the connection to the leader, which is late if that is silent.
+     */
     void onLeadership() {
       if (holder == null) {
         dispatch();
       } else if (!holder.equals(ModelServer.this) && !(inContact && holder.isLeader())) {
-        respond(ModelResponse.of(500, "rpc error making call: EOF"));
+        severed = true;
+        after(
+            holder.running ? RPC_KEEPALIVE : Duration.ZERO,
+            () -> respond(ModelResponse.of(500, "rpc error making call: EOF")));
       }
     }
 
     private void respondWithLastRun() {
-      if (lastRun != null) {
+      if (lastRun != null && !severed) {
         respond(
             lastRun
                 .response()
@@ -310,6 +323,7 @@ public final class ModelServer {
     }
 
     private void onClientGone() {
+      abandoned = true;
       if (request.method().equals("GET")) {
         open.remove(this);
       }

@@ -36,12 +36,14 @@ public final class VirtualDriver implements ConsulDriver {
     UP,
     /** Connections are refused, and open ones are reset. */
     REFUSED,
-    /** Packets are dropped, so requests time out. */
+    /** Packets are dropped. TCP repeats them until the link is back or the request times out. */
     SILENT
   }
 
   /** Lets the clock wrap around after five minutes, as {@code System.nanoTime} may. */
   private static final long CLOCK_OFFSET = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
+
+  private static final Duration RETRANSMISSION_FIRST = Duration.ofMillis(200);
 
   /** The requests that were sent, such as {@code PUT /v1/txn}. A test may clear the list. */
   public final List<String> requests = new ArrayList<>();
@@ -236,10 +238,24 @@ public final class VirtualDriver implements ConsulDriver {
     }
 
     private void overTheLink(Runnable arrival) {
+      transmit(arrival, RETRANSMISSION_FIRST);
+    }
+
+    private void transmit(Runnable arrival, Duration timeout) {
       if (link == Link.UP) {
         consul.time().after(latency, arrival);
       } else if (link == Link.REFUSED) {
         consul.time().after(latency, () -> fail("connection refused"));
+      } else {
+        consul
+            .time()
+            .after(
+                timeout,
+                () -> {
+                  if (calls.contains(this)) {
+                    transmit(arrival, timeout.multipliedBy(2));
+                  }
+                });
       }
     }
 

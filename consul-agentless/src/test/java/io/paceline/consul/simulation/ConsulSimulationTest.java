@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,9 +30,10 @@ final class ConsulSimulationTest {
 
   @Test
   @Randomized
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
   void the_guarantees_hold_under_overlapping_faults() {
     long first = Long.getLong("paceline.seed", 1);
-    int rounds = Suite.rounds(2, 20);
+    int rounds = Suite.rounds(2, 1_000);
     List<String> failures = new ArrayList<>();
     Set<String> pairs = new TreeSet<>();
     Set<Guarantee> examined = EnumSet.noneOf(Guarantee.class);

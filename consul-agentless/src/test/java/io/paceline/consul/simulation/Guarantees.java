@@ -56,8 +56,8 @@ final class Guarantees {
   /** An owner finds what Consul has lost when it next compares its node, at most 36 s later. */
   private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
 
-  /** A member marks a service as stale 5 s after it has read an old port from Consul. */
-  private static final Duration OVERDUE_BOUND = Duration.ofSeconds(10);
+  /** An unconfirmed suspicion lasts for 24 s, and is repeated once after a cut (rule M5). */
+  private static final Duration SUSPICION_BOUND = Duration.ofSeconds(50);
 
   /** A change may still be on its way for this long, without any fault. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
@@ -71,6 +71,8 @@ final class Guarantees {
 
   /** Checks what must hold at every moment. */
   void checkAnswers() {
+    world.recordOutages();
+    world.hosts.forEach(Host::recordMeetings);
     for (Host viewer : world.hosts) {
       if (viewer.isRunning()) {
         World.SERVICES.forEach(service -> check(viewer, viewer.view(service)));
@@ -102,15 +104,21 @@ final class Guarantees {
   }
 
   private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
+    boolean gossiped = isGossiped(endpoint) && !viewer.lacksItsCluster();
+    if (gossiped
+        && viewer.wasCutFromItsOnlyPeer()
+        && !viewer.cutFromPeers.isOverFor(DENIAL_BOUND)) {
+      return false;
+    }
     Stream<ConsulOutage> ofOwner =
         endpoint.owner.stream().flatMap(owner -> Stream.of(owner.paused, owner.cutFromPeers));
     Stream<ConsulOutage> ofPath =
-        isGossiped(endpoint)
+        gossiped
             ? Stream.empty()
             : Stream.concat(
                 Stream.of(world.consulDown),
                 endpoint.owner.stream().map(owner -> owner.cutFromConsul));
-    return (isGossiped(endpoint) || world.dataLoss.isOverFor(REPAIR_BOUND))
+    return (gossiped || world.dataLoss.isOverFor(REPAIR_BOUND))
         && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
             .flatMap(outages -> outages)
             .allMatch(outage -> outage.isOverFor(DENIAL_BOUND));
@@ -120,10 +128,9 @@ final class Guarantees {
     if (!endpoint.dead.isOngoing()) {
       return false;
     }
-    // Gossip does not tell a new member about those that had died before it joined.
-    if (isGossiped(endpoint) && viewer.down.precedes(endpoint.dead, IN_FLIGHT)) {
+    if (endpoint.owner.filter(owner -> viewer.hasMetBefore(owner, endpoint.dead)).isPresent()) {
       return endpoint.dead.isUnchangedFor(DEAD_BOUND)
-          && world.dataLoss.isOverFor(OVERDUE_BOUND)
+          && !maySuspectAlone(viewer, endpoint.owner.orElseThrow())
           && viewer.paused.isOverFor(DEAD_BOUND)
           && endpoint.owner.orElseThrow().paused.isUnchangedFor(DEAD_BOUND);
     }
@@ -134,7 +141,19 @@ final class Guarantees {
     return endpoint.dead.isUnchangedFor(bound)
         && viewer.paused.isOverFor(DEAD_BOUND)
         && world.consulDown.isUnchangedFor(bound)
+        && endpoint.owner.stream().allMatch(owner -> owner.lateWrite.isOverFor(bound))
         && world.dataLoss.isOverFor(Collections.max(List.of(bound, REPAIR_BOUND)));
+  }
+
+  /**
+   * After a cut, no peer confirms the suspicion of an owner that they have declared dead already.
+   */
+  private static boolean maySuspectAlone(Host viewer, Host owner) {
+    return !owner.gossipsFor(IN_FLIGHT)
+        && !viewer.cutFromPeers.isOngoing()
+        && !viewer.cutFromPeers.isOverFor(SUSPICION_BOUND)
+        && !viewer.cutFromPeers.precedes(
+            owner.down.isOngoing() ? owner.down : owner.cutFromPeers, Duration.ZERO);
   }
 
   /** An owner that is down for good is no outage: the member must then omit its instances. */
@@ -143,19 +162,22 @@ final class Guarantees {
     Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
     return viewer.isSoundFor(ofPath)
         && world.consulDown.isOverFor(ofPath)
+        && world.noMajority.isOverFor(ANSWER_BOUND)
         && world.dataLoss.isOverFor(REPAIR_BOUND)
         && world.serverFault.isUnchangedFor(ANSWER_BOUND)
         && truth.stream().allMatch(endpoint -> endpoint.dead.isUnchangedFor(IN_FLIGHT))
         && truth.stream()
             .flatMap(endpoint -> endpoint.owner.stream())
             .allMatch(
-                owner -> owner.isSoundFor(ANSWER_BOUND) || mustKnowThatItIsDown(viewer, owner));
+                owner ->
+                    owner.lateWrite.isOverFor(ANSWER_BOUND)
+                        && (owner.isSoundFor(ANSWER_BOUND) || mustKnowThatItIsDown(viewer, owner)));
   }
 
   private boolean mustKnowThatItIsDown(Host viewer, Host owner) {
-    boolean witnessed = world.gossip.isPresent() && viewer.down.precedes(owner.down, IN_FLIGHT);
-    Duration bound = witnessed ? ANSWER_BOUND : SESSION_BOUND;
+    Duration bound = viewer.hasMetBefore(owner, owner.down) ? ANSWER_BOUND : SESSION_BOUND;
     return owner.down.isOngoing()
+        && !maySuspectAlone(viewer, owner)
         && owner.down.isUnchangedFor(bound)
         && world.consulDown.isOverFor(bound)
         && world.dataLoss.isOverFor(bound);

@@ -2,7 +2,10 @@ package io.paceline.consul.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
+import io.paceline.consul.model.ModelRequest;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Host {
   /** How long an orderly stop may take. */
   static final Duration LEAVE_TIME = Duration.ofSeconds(5);
+
+  /** How long two members may need to find each other. */
+  private static final Duration MEETING_TIME = Duration.ofSeconds(10);
 
   /** The rules that docs/reference/consul.md lists for a host's token. */
   private static final String RULES =
@@ -45,12 +51,20 @@ final class Host {
   final ConsulOutage cutFromPeers;
   final ConsulOutage cutFromConsul;
 
+  /** Touched when a server executes a write to the catalog that this host had given up. */
+  final ConsulOutage lateWrite;
+
   private final World world;
   private final Optional<VirtualNode> node;
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
   private final List<String> namesUsedOnce = new ArrayList<>();
   private @Nullable MemberProcess process;
   private Link link = Link.UP;
+
+  /** For each member that this run has gossiped with, when it first had done so for a while. */
+  private final Map<Host, ConsulOutage> met = new LinkedHashMap<>();
+
+  private long peersBeforeCut;
 
   Host(World world, String name) {
     this.world = world;
@@ -60,6 +74,7 @@ final class Host {
     this.paused = new ConsulOutage(world.time);
     this.cutFromPeers = new ConsulOutage(world.time);
     this.cutFromConsul = new ConsulOutage(world.time);
+    this.lateWrite = new ConsulOutage(world.time);
     down.set(true);
     world.consul.setToken(name, RULES.formatted(name));
   }
@@ -72,6 +87,46 @@ final class Host {
   boolean isSoundFor(Duration duration) {
     return Stream.of(down, paused, cutFromPeers, cutFromConsul)
         .allMatch(outage -> outage.isOverFor(duration));
+  }
+
+  /** Returns whether the member has been able to gossip for the given time. */
+  boolean gossipsFor(Duration duration) {
+    return node.isPresent()
+        && down.isOverFor(duration)
+        && paused.isOverFor(duration)
+        && cutFromPeers.isOverFor(duration);
+  }
+
+  void recordMeetings() {
+    for (Host other : world.hosts) {
+      if (gossipsFor(MEETING_TIME) && other.gossipsFor(MEETING_TIME)) {
+        met.computeIfAbsent(other, host -> new ConsulOutage(world.time)).set(true);
+      }
+    }
+  }
+
+  /** Gossip does not tell a new member about those that had failed before it joined. */
+  boolean hasMetBefore(Host other, ConsulOutage event) {
+    ConsulOutage meeting = met.get(other);
+    return meeting != null && meeting.precedes(event, Duration.ZERO);
+  }
+
+  /** Returns whether the member has looked for its cluster in vain since its start. */
+  boolean lacksItsCluster() {
+    Freshness gossip = node.orElseThrow().catalog().freshness();
+    return gossip.isUnknown() && !Cause.LOADING.explains(gossip);
+  }
+
+  /** Returns whether its last cut took its only peer away, which looks like that peer's crash. */
+  boolean wasCutFromItsOnlyPeer() {
+    return peersBeforeCut <= 1;
+  }
+
+  void onLateWrite(ModelRequest write) {
+    if (write.token().equals(name) && !write.target().startsWith("/v1/session/")) {
+      world.note("a late write of " + name);
+      lateWrite.touch();
+    }
   }
 
   private MemberProcess process() {
@@ -123,6 +178,7 @@ final class Host {
 
   void start() {
     endpoints.clear();
+    met.clear();
     process = new MemberProcess(world, name, node);
     process.driver.setLink(link);
     down.set(false);
@@ -170,6 +226,9 @@ final class Host {
   /** The simulator can only heal all cuts at once, so those of the other hosts are made again. */
   void setCutFromPeers(boolean cut) {
     cutFromPeers.set(cut);
+    if (cut) {
+      peersBeforeCut = world.hosts.stream().filter(host -> host.gossipsFor(MEETING_TIME)).count();
+    }
     Simulation gossip = world.gossip.orElseThrow();
     gossip.heal();
     for (Host host : world.hosts) {

@@ -54,7 +54,11 @@ final class MemberProcess {
     servers = VirtualServers.of(driver);
     ServiceCatalog consul =
         servers.startCatalog(
-            ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(10)).idle(IDLE).build());
+            ConsulCatalogConfig.builder()
+                .maxStale(Duration.ofSeconds(10))
+                .consistency(world.consistency)
+                .idle(IDLE)
+                .build());
 
     if (node.isEmpty()) {
       registration =

@@ -1,5 +1,6 @@
 package io.paceline.consul.simulation;
 
+import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
@@ -14,7 +15,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * One datacenter: three servers of the model, five hosts that run a member each, and the truth
- * about their instances. The seed decides whether the members gossip, and the version of Consul.
+ * about their instances. The seed decides whether the members gossip, how they read, and the
+ * version of Consul.
  */
 final class World {
   static final List<String> SERVICES = List.of("api", "cart", "db", "mail", "web");
@@ -29,6 +31,7 @@ final class World {
   final ConsulModel consul;
   final Optional<Simulation> gossip;
   final Bug bug;
+  final ReadConsistency consistency;
   final List<Host> hosts = new ArrayList<>();
 
   /** Every endpoint that has existed. */
@@ -43,11 +46,15 @@ final class World {
   /** Touched whenever a single server fails or returns. */
   final ConsulOutage serverFault = new ConsulOutage(time);
 
+  /** Ongoing while no majority of the members can gossip with each other. */
+  final ConsulOutage noMajority = new ConsulOutage(time);
+
   private final List<String> history = new ArrayList<>();
 
   World(long seed, Bug bug) {
     this.random = new SplittableRandom(seed);
     this.bug = bug;
+    this.consistency = seed % 4 == 2 ? ReadConsistency.CONSISTENT : ReadConsistency.STALE;
     this.consul = new ConsulModel(time, 3, random.nextLong());
 
     this.gossip =
@@ -55,6 +62,7 @@ final class World {
             ? Optional.empty()
             : Optional.of(new Simulation(random.nextLong(), SimulationOptions.lan()));
     consul.writeLog = write -> note("    Consul: " + write);
+    consul.onLateWrite = write -> hosts.forEach(host -> host.onLateWrite(write));
     boolean newer = random.nextInt(3) == 0;
     if (newer) {
       consul.enableSessionChecks();
@@ -62,7 +70,9 @@ final class World {
     note(
         "Consul "
             + (newer ? "1.21" : "1.14")
-            + (gossip.isPresent() ? ", with gossip" : ", without gossip"));
+            + (gossip.isPresent() ? ", with gossip" : ", without gossip")
+            + ", "
+            + consistency);
     for (int i = 1; i <= HOSTS; i++) {
       hosts.add(new Host(this, "m" + i));
     }
@@ -71,7 +81,15 @@ final class World {
 
   private void step() {
     gossip.ifPresent(simulation -> simulation.run(STEP));
+    recordOutages();
+  }
+
+  /** Records the outages that follow from the faults. */
+  void recordOutages() {
     consulDown.set(consul.leader().isEmpty());
+    noMajority.set(
+        gossip.isPresent()
+            && hosts.stream().filter(host -> host.gossipsFor(Duration.ZERO)).count() <= HOSTS / 2);
   }
 
   void every(Duration interval, Runnable action) {
