@@ -135,6 +135,15 @@ class BuilderSettingsTest {
   }
 
   @Test
+  void an_error_of_the_consul_reader_names_its_variable() {
+    Map<String, String> variables =
+        Map.of("PACELINE_CONSUL", "127.0.0.1:8500", "PACELINE_CONSUL_MAX_STALE", "0");
+    assertThatIllegalArgumentException()
+        .isThrownBy(Paceline.builder().environment(variables)::validate)
+        .withMessageStartingWith("PACELINE_CONSUL_MAX_STALE: ");
+  }
+
+  @Test
   void a_password_in_an_address_is_rejected_without_showing_it() {
     assertThatIllegalArgumentException()
         .isThrownBy(Paceline.builder().consul("https://user:secret@consul:8501")::validate)

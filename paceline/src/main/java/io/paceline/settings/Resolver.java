@@ -4,6 +4,7 @@ import static io.paceline.settings.Customizations.apply;
 
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.RegistrationConfig;
@@ -361,10 +362,11 @@ public final class Resolver {
     if (!values.has(Settings.CONSUL)) {
       return Optional.empty();
     }
+    ConsulCatalogConfig reads = values.naming(Settings.CONSUL_MAX_STALE, builders.reads::build);
     return Optional.of(
         new AgentlessConfig(
             apply(custom.consulConnection, consulServers()).build(),
-            apply(custom.consulReads, builders.reads).build(),
+            apply(custom.consulReads, reads.toBuilder()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),

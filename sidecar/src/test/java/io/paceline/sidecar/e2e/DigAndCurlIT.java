@@ -91,6 +91,16 @@ class DigAndCurlIT {
     }
   }
 
+  @Test
+  void agent_in_another_datacenter_than_consul_says_why_it_omits_its_services() throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        RunningAgent a =
+            RunningAgent.start(directory, "a", "--consul", consul.http(), "--dc", "wrong")) {
+      HttpExchange.ask(a.http(), "GET /v1/health/service/consul", "");
+      a.awaitLog("datacenter is wrong; set dc to Consul's datacenter, dc1");
+    }
+  }
+
   private void compare(RunningAgent agent, List<Source> sources) throws IOException {
     System.out.println("-Dpaceline.seed=" + SEED);
     List<String> services =
