@@ -124,7 +124,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> store(Map<String, StoredService> services) {
+    public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
       return Futures.DONE;
     }
 

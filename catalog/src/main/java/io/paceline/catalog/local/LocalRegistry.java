@@ -315,7 +315,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   private CompletableFuture<Void> store(RegistryState whole) {
-    return owner.store(toStore(whole));
+    return owner.store(() -> toStore(whole));
   }
 
   private Map<String, StoredService> toStore(RegistryState whole) {

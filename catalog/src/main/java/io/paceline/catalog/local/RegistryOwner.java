@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Where a registry's services are stored and published, such as a gossip node or a node in Consul's
@@ -37,10 +38,11 @@ public interface RegistryOwner {
   /**
    * Stores the whole registry, if there is a data directory.
    *
-   * @param services never changed afterwards
+   * @param services makes a copy of all services, so an owner that stores nothing does not call it.
+   *     It must not be called after this method has returned
    * @return completes when the write is durable; on failure, the previous content remains
    */
-  CompletableFuture<Void> store(Map<String, StoredService> services);
+  CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services);
 
   /**
    * Publishes services that need no reservation because they were admitted before: they have new

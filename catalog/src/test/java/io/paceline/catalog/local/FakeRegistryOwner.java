@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** A catalog with room for {@value #ROOM} services, and a disk. */
 final class FakeRegistryOwner implements RegistryOwner {
@@ -60,12 +61,12 @@ final class FakeRegistryOwner implements RegistryOwner {
   }
 
   @Override
-  public CompletableFuture<Void> store(Map<String, StoredService> services) {
+  public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
     if (full) {
       return CompletableFuture.failedFuture(new IOException("the disk is full"));
     }
     writes++;
-    disk = services;
+    disk = services.get();
     return written;
   }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The catalog as one node shows it, and the registry of the services that this node owns. */
 public final class NodeCatalog implements AutoCloseable {
@@ -106,8 +107,8 @@ public final class NodeCatalog implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> store(Map<String, StoredService> services) {
-      return store.keepRegistrations(services.values());
+    public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
+      return store.keepRegistrations(() -> services.get().values());
     }
 
     @Override

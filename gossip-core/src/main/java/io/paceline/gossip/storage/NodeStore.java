@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,11 +130,12 @@ public final class NodeStore implements AutoCloseable {
    *
    * @return completes when the write is durable; on failure, the previous content remains
    */
-  public CompletableFuture<Void> keepRegistrations(Collection<StoredService> services) {
+  public CompletableFuture<Void> keepRegistrations(Supplier<Collection<StoredService>> current) {
     DataDirectory kept = directory;
     if (kept == null) {
       return CompletableFuture.completedFuture(null);
     }
+    Collection<StoredService> services = current.get();
     CompletableFuture<Void> written = new CompletableFuture<>();
     try {
       writer.execute(

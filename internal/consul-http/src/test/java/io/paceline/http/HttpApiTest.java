@@ -14,6 +14,7 @@ import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -96,7 +97,7 @@ class HttpApiTest {
     }
 
     @Override
-    public CompletableFuture<Void> store(Map<String, StoredService> services) {
+    public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
       return CompletableFuture.completedFuture(null);
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
 
   /** Nothing is stored: the application registers again when it starts. */
   @Override
-  public CompletableFuture<Void> store(Map<String, StoredService> services) {
+  public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
     return CompletableFuture.completedFuture(null);
   }
 
