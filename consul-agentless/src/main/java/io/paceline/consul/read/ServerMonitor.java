@@ -42,6 +42,7 @@ public final class ServerMonitor {
   private final Backoff backoff;
   private final Alarm nextRound;
   private Pending<Boolean> round = Pending.of(false);
+  private Pending<?> trial = Pending.done();
   private ConsulAddress selected;
   private @Nullable LeaderContact contact;
   private boolean inContact;
@@ -141,9 +142,23 @@ public final class ServerMonitor {
     }
     if (found) {
       backoff.reset();
+    } else if (!trial.isOpen()) {
+      tryExcludedServer();
     }
     nextRound.set(found ? interval.toNanos() : backoff.nextNanos());
     onProbed.run();
+  }
+
+  /**
+   * Probes a server that is excluded after a failure, because it may be the only one with a leader.
+   * A response makes it available to the next round, which does not wait for that.
+   */
+  private void tryExcludedServer() {
+    List<ConsulAddress> excluded = new ArrayList<>(servers.addresses());
+    excluded.removeAll(servers.order(null));
+    if (!excluded.isEmpty()) {
+      trial = probe(excluded.get(servers.random().nextInt(excluded.size())));
+    }
   }
 
   /**
@@ -219,6 +234,7 @@ public final class ServerMonitor {
 
   /** Ends the probes. */
   public void close() {
+    trial.cancel();
     round.cancel();
     nextRound.cancel();
   }
