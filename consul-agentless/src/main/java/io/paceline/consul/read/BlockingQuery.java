@@ -223,6 +223,8 @@ final class BlockingQuery {
     needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
     if (!confirmed) { // this server may lag behind the leader's index
       index = isInterrupted(nowNanos, foundIndex) ? ConsulIndex.START : index.next(headers.index());
+    } else if (foundIndex < index.value()) { // the index is from before a loss of data
+      index = ConsulIndex.START;
     }
     if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;

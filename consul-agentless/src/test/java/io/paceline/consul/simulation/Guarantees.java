@@ -117,7 +117,8 @@ final class Guarantees {
             ? Stream.empty()
             : Stream.concat(
                 Stream.of(world.consulDown),
-                endpoint.owner.stream().map(owner -> owner.cutFromConsul));
+                endpoint.owner.stream()
+                    .flatMap(owner -> Stream.of(owner.cutFromConsul, owner.lateWrite)));
     return (gossiped || world.dataLoss.isOverFor(REPAIR_BOUND))
         && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
             .flatMap(outages -> outages)
