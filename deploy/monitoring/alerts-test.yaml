@@ -182,19 +182,17 @@ tests:
   - name: a catalog that fills up warns before anything is rejected
     interval: 1m
     input_series:
-      - {series: 'paceline_catalog_memory_bytes{node="a", kind="used"}', values: 75x10}
-      - {series: 'paceline_catalog_memory_bytes{node="a", kind="limit"}', values: 100x10}
-      - {series: 'paceline_catalog_memory_bytes{node="b", kind="used"}', values: 65x10}
-      - {series: 'paceline_catalog_memory_bytes{node="b", kind="limit"}', values: 100x10}
+      - {series: 'paceline_heap_share_utilization_percent{node="a", share="replicas"}', values: 75x10}
+      - {series: 'paceline_heap_share_utilization_percent{node="a", share="members"}', values: 65x10}
     alert_rule_test:
-      - {alertname: PacelineCatalogAlmostFull, eval_time: 1m, exp_alerts: []}
-      - alertname: PacelineCatalogAlmostFull
+      - {alertname: PacelineLimitAlmostReached, eval_time: 1m, exp_alerts: []}
+      - alertname: PacelineLimitAlmostReached
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, node: a}
+          - exp_labels: {severity: warning, node: a, share: replicas}
             exp_annotations:
-              summary: The catalog of a uses 75% of its memory.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinecatalogalmostfull
+              summary: The share replicas of a is at 75 % of its limit.
+              runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
 
   - name: the first bug counts, and the fault of a peer does not
     interval: 1m

@@ -55,16 +55,13 @@ groups:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} for {{ $labels.use }} is valid for less than 14 more days.
           runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
 
-      # One member may use only as much as remains free, so a large one is rejected well before 100 %.
-      - alert: PacelineCatalogAlmostFull
-        expr: |
-          paceline_catalog_memory_bytes{kind="used"}
-            / ignoring (kind) paceline_catalog_memory_bytes{kind="limit"} > 0.7
+      - alert: PacelineLimitAlmostReached
+        expr: paceline_heap_share_utilization_percent > 70
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The catalog of {{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory."
-          runbook_url: docs/how-to/troubleshoot.md#pacelinecatalogalmostfull
+          summary: "The share {{ $labels.share }} of {{ $labels.node }} is at {{ $value }} % of its limit."
+          runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
 
       - alert: PacelineLimitReached
         expr: |

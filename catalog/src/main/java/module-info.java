@@ -103,7 +103,9 @@ module io.paceline.catalog {
   exports io.paceline.memory to
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.simulator;
   exports io.paceline.ratelimit to
       io.paceline.kubernetes,
       io.paceline.sidecar,

@@ -8,6 +8,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
+import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +32,9 @@ final class EmbeddedAgent implements AutoCloseable {
             Rights.NONE,
             Optional.empty());
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    server = HttpServer.start(any, this::handle, tokens, new Faults(EmbeddedAgent.class));
+    server =
+        HttpServer.start(
+            any, this::handle, tokens, new Faults(EmbeddedAgent.class), new HeapBudget());
   }
 
   private CompletionStage<HttpReply> handle(HttpCall call) {

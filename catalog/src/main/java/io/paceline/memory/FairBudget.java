@@ -1,5 +1,6 @@
 package io.paceline.memory;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -11,13 +12,13 @@ import java.util.Map;
  * @param <K> what identifies a sender
  */
 public final class FairBudget<K> {
-  private final long bytesMax;
+  private final HeapAccount account;
 
-  private final Map<K, Long> bySender = new HashMap<>(); // guarded by this; never iterated
-  private long total; // guarded by this
+  private final Map<K, Long> bySender = new HashMap<>(); // guarded by this; its order never matters
 
-  public FairBudget(long bytesMax) {
-    this.bytesMax = bytesMax;
+  public FairBudget(HeapAccount account) {
+    this.account = account;
+    account.utilization(this::utilization);
   }
 
   /** The rule: how much more a sender may take. For callers that keep the sums themselves. */
@@ -27,12 +28,12 @@ public final class FairBudget<K> {
 
   /** How much more a sender may take. */
   public synchronized long room(K sender) {
-    return room(bySender.getOrDefault(sender, 0L), total, bytesMax);
+    return room(bySender.getOrDefault(sender, 0L), total(), account.limit());
   }
 
   /** Takes bytes, or returns them if negative; false, and nothing taken, without room. */
   public synchronized boolean take(K sender, long bytes) {
-    if (bytes > room(sender)) {
+    if (bytes > room(sender) || !account.tryResize(total() + bytes)) {
       return false;
     }
     add(sender, bytes);
@@ -41,16 +42,23 @@ public final class FairBudget<K> {
 
   /** Returns bytes that were taken. */
   public synchronized void release(K sender, long bytes) {
+    account.resize(total() - bytes);
     add(sender, -bytes);
   }
 
   /** What all senders hold. */
-  public synchronized long total() {
-    return total;
+  public long total() {
+    return account.bytes();
+  }
+
+  private synchronized double utilization() {
+    return bySender.isEmpty()
+        ? 0
+        : account.partOfLimit(total() + Collections.max(bySender.values()));
   }
 
   private void add(K sender, long bytes) {
-    total += bytes;
+
     bySender.merge(sender, bytes, Long::sum);
     bySender.remove(sender, 0L);
   }

@@ -18,6 +18,9 @@ public final class HeapSize {
   /** An entry of a map with its two texts, apart from their characters. */
   public static final int PAIR = 168;
 
+  /** A DNS connection with a small query. Its backlog is charged separately. */
+  public static final int DNS_CONNECTION = 7_680;
+
   /** The object, and its array with header and padding. */
   private static final int TEXT = 48;
 

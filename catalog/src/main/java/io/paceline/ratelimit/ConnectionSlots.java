@@ -2,6 +2,7 @@ package io.paceline.ratelimit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.memory.HeapAccount;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -20,9 +21,7 @@ import java.util.function.IntUnaryOperator;
 public final class ConnectionSlots {
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  /**
-   * The holder of a slot. It is called by the thread that takes another one, and must not block.
-   */
+  /** The holder of a slot. Any thread may call it, and it must not block. */
   public interface Connection {
     /** Since when it waits for its client, on a clock that all share; empty while it is served. */
     OptionalLong idleSinceNanos();
@@ -31,7 +30,8 @@ public final class ConnectionSlots {
     void evict();
   }
 
-  private final int max;
+  private final HeapAccount heap;
+  private final int connectionBytes;
   private final int prefixBytes;
 
   /** The limit of one address, from the number of free slots. */
@@ -41,23 +41,28 @@ public final class ConnectionSlots {
   private final Map<Connection, ByteBuffer> sources = new HashMap<>();
   private final Map<ByteBuffer, Set<Connection>> bySource = new HashMap<>();
 
-  private ConnectionSlots(int max, int prefixBytes, IntUnaryOperator perAddressMax) {
-    this.max = max;
+  private ConnectionSlots(
+      HeapAccount heap, int connectionBytes, int prefixBytes, IntUnaryOperator perAddressMax) {
+    this.heap = heap;
+    this.connectionBytes = connectionBytes;
     this.prefixBytes = prefixBytes;
     this.perAddressMax = perAddressMax;
+    heap.utilization(this::utilization);
   }
 
   /** Each address has the same limit. */
-  public static ConnectionSlots withLimitPerAddress(int max, int perAddressMax) {
-    return new ConnectionSlots(max, Integer.MAX_VALUE, free -> perAddressMax);
+  public static ConnectionSlots withLimitPerAddress(
+      HeapAccount heap, int connectionBytes, int perAddressMax) {
+    return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> perAddressMax);
   }
 
   /**
    * An address may hold only as many slots as it leaves free: the first gets half, the next half of
    * the rest, so a new address still finds one. An IPv6 /64 counts as one address.
    */
-  public static ConnectionSlots withFairShares(int max) {
-    return new ConnectionSlots(max, IPV6_NETWORK_BYTES, free -> Math.max(1, free));
+  public static ConnectionSlots withFairShares(HeapAccount heap, int connectionBytes) {
+    return new ConnectionSlots(
+        heap, connectionBytes, IPV6_NETWORK_BYTES, free -> Math.max(1, free));
   }
 
   /** Takes a slot; false if a limit is reached and no connection under that limit is idle. */
@@ -65,15 +70,38 @@ public final class ConnectionSlots {
     byte[] address = client.getAddress();
     ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));
     Set<Connection> own = bySource.getOrDefault(source, Set.of());
-    int free = max - sources.size();
+    int free = Math.max(0, max() - sources.size());
     boolean atOwnLimit = own.size() >= perAddressMax.applyAsInt(free);
     if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? own : sources.keySet())) {
       return false;
     }
 
     sources.put(connection, source);
+    charge();
     bySource.computeIfAbsent(source, absent -> new HashSet<>()).add(connection);
     return true;
+  }
+
+  private int max() {
+    return (int) (heap.limit() / connectionBytes);
+  }
+
+  private void charge() {
+    heap.resize((long) sources.size() * connectionBytes);
+  }
+
+  /** Idle connections do not count, because they make room. */
+  private synchronized double utilization() {
+    int busy = 0;
+    int busiestSource = 0;
+    for (Set<Connection> own : bySource.values()) {
+      int count = (int) own.stream().filter(each -> each.idleSinceNanos().isEmpty()).count();
+      busy += count;
+      busiestSource = Math.max(busiestSource, count);
+    }
+    return Math.max(
+        heap.partOfLimit((long) busy * connectionBytes),
+        (double) busiestSource / perAddressMax.applyAsInt(max() - busy));
   }
 
   private boolean evictLongestIdle(Set<Connection> candidates) {
@@ -98,6 +126,7 @@ public final class ConnectionSlots {
   public synchronized void release(Connection connection) {
     ByteBuffer source = sources.remove(connection);
     if (source != null) {
+      charge();
       Set<Connection> own = requireNonNull(bySource.get(source));
       own.remove(connection);
       if (own.isEmpty()) {

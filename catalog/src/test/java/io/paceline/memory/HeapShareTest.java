@@ -6,30 +6,25 @@ import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
   @Test
   @Promise("L8")
-  void the_shares_leave_a_sixth_of_the_heap_free() {
-    assertThat(Arrays.stream(HeapShare.values()).mapToInt(HeapShare::percent).sum())
-        .isLessThanOrEqualTo(83);
-  }
-
-  @Test
-  @Promise("L8")
   void the_documentation_lists_every_share() throws IOException {
     String page = Files.readString(Path.of("../docs/reference/limits.md"));
     for (HeapShare share : HeapShare.values()) {
-      assertThat(page).contains("| `" + share + "` | " + share.percent() + " % |");
+      assertThat(page)
+          .contains(
+              "| `%s` | %d %% | %d %% |".formatted(share, share.reservedPercent, share.percent));
     }
   }
 
   @Test
   @Promise({"L5", "L8"})
   void one_sender_gets_half_of_a_budget_and_many_get_nearly_all() {
-    FairBudget<Integer> budget = new FairBudget<>(1_000);
+    FairBudget<Integer> budget =
+        new FairBudget<>(new HeapBudget().open(HeapShare.HTTP_REQUESTS, 1_000));
     assertThat(budget.take(0, 501)).isFalse();
     assertThat(budget.take(0, 500)).isTrue();
     assertThat(budget.take(0, 1)).isFalse();

@@ -2,6 +2,10 @@ package io.paceline.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapUsage;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionSlotsTest {
   private final List<String> evicted = new ArrayList<>();
-  private ConnectionSlots slots = ConnectionSlots.withFairShares(1_000);
+  private ConnectionSlots slots =
+      ConnectionSlots.withFairShares(new HeapBudget().open(HeapShare.DNS_CONNECTIONS, 1_000), 1);
 
   private final class FakeConnection implements ConnectionSlots.Connection {
     private final String name;
@@ -70,7 +75,9 @@ class ConnectionSlotsTest {
   @Test
   void address_at_its_limit_replaces_its_own_connections_longest_idle_first()
       throws UnknownHostException {
-    slots = ConnectionSlots.withLimitPerAddress(8, 2);
+    slots =
+        ConnectionSlots.withLimitPerAddress(
+            new HeapBudget().open(HeapShare.DNS_CONNECTIONS, 8), 1, 2);
     idle("10.0.0.2", 1);
     idle("10.0.0.1", 3);
     idle("10.0.0.1", 2);
@@ -83,13 +90,32 @@ class ConnectionSlotsTest {
   @Promise({"L7", "L8"})
   void full_server_replaces_an_idle_connection_of_any_address_and_frees_its_slot_once()
       throws UnknownHostException {
-    slots = ConnectionSlots.withLimitPerAddress(2, 2);
+    slots =
+        ConnectionSlots.withLimitPerAddress(
+            new HeapBudget().open(HeapShare.DNS_CONNECTIONS, 2), 1, 2);
     FakeConnection oldest = idle("10.0.0.1", 1);
     takeAll("10.0.0.2");
     assertThat(evicted).containsExactly("10.0.0.1@1");
 
     slots.release(oldest);
     assertThat(takeAll("10.0.0.3")).isZero();
+  }
+
+  @Test
+  void slots_shrink_while_the_catalog_borrows_and_only_busy_ones_count_as_utilized()
+      throws UnknownHostException {
+    HeapBudget heap = new HeapBudget(10_000);
+    slots = ConnectionSlots.withFairShares(heap.open(HeapShare.HTTP_CONNECTIONS), 10);
+    idle("10.0.0.1", 1);
+    assertThat(heap.usage()).contains(new HeapUsage(HeapShare.HTTP_CONNECTIONS, 10, 0));
+
+    HeapAccount replicas = heap.open(HeapShare.REPLICAS);
+    replicas.resize(replicas.limit());
+    assertThat(takeAll("10.0.0.1")).isEqualTo(15);
+    assertThat(heap.usage()).contains(new HeapUsage(HeapShare.HTTP_CONNECTIONS, 150, 100));
+
+    replicas.resize(0);
+    assertThat(takeAll("10.0.0.1")).isEqualTo(25);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.config.DnsConfig;
@@ -20,6 +21,7 @@ import io.paceline.dns.update.UpdateProcessor;
 import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
 import io.paceline.dns.zone.DnsResponder;
+import io.paceline.memory.HeapBudget;
 import io.paceline.validation.RequiredLibraries;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * on one port, and optionally for TLS on another.
  *
  * <p>The server resolves the host names that services are registered at. If recursors are
- * configured, it forwards queries for names outside its zones. It shares no state with other
- * servers in the process.
+ * configured, it forwards queries for names outside its zones. Servers share no state, except that
+ * those of one catalog share the memory for their caches.
  *
  * <p>Thread-safe. The server uses daemon threads.
  */
@@ -60,7 +62,8 @@ public final class DnsServer implements AutoCloseable {
   private final ServiceCatalog catalog;
   private final NettyTransport transport;
   private final DnsResponder responder;
-  private final ResponseCache cache = ResponseCache.ofHeap();
+  private final ResponseCache cache;
+  private final HeapBudget heap;
 
   private final Listeners listeners;
   private final @Nullable UpdateProcessor updates;
@@ -75,6 +78,8 @@ public final class DnsServer implements AutoCloseable {
     this.config = config;
     this.catalog = catalog;
     this.transport = transport;
+    this.heap = CatalogFront.of(catalog).heap();
+    this.cache = ResponseCache.of(heap);
     this.responder = new DnsResponder(config);
     this.updates =
         registry != null && !config.updates().keys().isEmpty()
@@ -86,7 +91,7 @@ public final class DnsServer implements AutoCloseable {
             cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
     try {
       listeners =
-          Listeners.open(config, transport, addLoops(edns, transport.isBatched()), counters);
+          Listeners.open(config, transport, addLoops(edns, transport.isBatched()), counters, heap);
       tlsListeners =
           config.tls().isEmpty() ? Optional.empty() : Optional.of(listen(config.tls().get(), edns));
     } catch (IOException e) {
@@ -98,7 +103,7 @@ public final class DnsServer implements AutoCloseable {
   /** TLS has its own event loops, so that no UDP query waits for a handshake or a file. */
   private Listeners listen(DnsTlsConfig tls, EdnsWriter edns) throws IOException {
     return Listeners.openTls(
-        tls, transport, addLoops(edns.overTls(tls.idleTimeout()), false), counters);
+        tls, transport, addLoops(edns.overTls(tls.idleTimeout()), false), counters, heap);
   }
 
   private List<ServerLoop> addLoops(EdnsWriter edns, boolean isBatched) {
@@ -226,6 +231,7 @@ public final class DnsServer implements AutoCloseable {
     if (!threads.ownsCurrentThread()) {
       threads.join(CLOSE_MAX);
     }
+    cache.close();
   }
 
   private static OwnedThreads numberedThreads() {

@@ -161,7 +161,8 @@ public final class GossipNode implements AutoCloseable {
     PreviousRun previous = previousRun();
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
-    driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
+    driver.start(
+        (out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out, driver.heap()));
     driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
     catalog.restore(store.lastRegistrations()).join(); // before any other request
   }
@@ -523,11 +524,12 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * Returns what keeps this node from reaching its peers now: a firewall that blocks UDP or TCP,
-   * and the errors of its seeds while its catalog is not current. The messages are meant for
-   * operators, and their wording may change.
+   * and the errors of its seeds while its catalog is not current. It also reports each limit on
+   * memory that is almost reached. The messages are meant for operators, and their wording may
+   * change.
    */
   public CompletableFuture<List<String>> problems() {
-    return driver.read(engine -> NodeProblems.of(engine, events.seeds()));
+    return driver.read(engine -> NodeProblems.of(engine, events.seeds(), driver.heap()));
   }
 
   /**

@@ -18,6 +18,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.ListenerExecutor;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.memory.HeapBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,13 +49,16 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final LinkedSnapshots snapshots;
   private final CatalogWatches watches;
   private final Duration maxWait;
+  private final HeapBudget heap;
   private final AnswerWaits waits;
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
-  private CatalogFront(CatalogSource source, RemoteCatalogs remotes, Duration maxWait) {
+  private CatalogFront(
+      CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
+    this.heap = heap;
     this.source = source;
     this.remotes = remotes;
     this.maxWait = maxWait;
@@ -74,7 +78,13 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
    * @param maxWait how long a load waits; {@link ExpectedAnswer#MAX_WAIT} except in tests
    */
   public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, Duration maxWait) {
-    CatalogFront front = new CatalogFront(source, remotes, maxWait);
+    return open(source, remotes, maxWait, new HeapBudget());
+  }
+
+  /** Returns the catalog of a member, whose servers share the member's {@link #heap}. */
+  public static CatalogFront open(
+      CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
+    CatalogFront front = new CatalogFront(source, remotes, maxWait, heap);
     // An Error from an application's executor must not stop the thread of a source.
     Runnable onChange = LoggedTask.of(front::onChange);
     front.closedWithThis.add(source.subscribe(new SourceListener(onChange, front::delivered)));
@@ -102,9 +112,14 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
    * one. It is closed when this catalog is.
    */
   public CatalogFront withSource(CatalogSource other) {
-    CatalogFront derived = open(other, remotes, maxWait);
+    CatalogFront derived = open(other, remotes, maxWait, heap);
     closedWithThis.add(derived::close);
     return derived;
+  }
+
+  /** Returns the memory that this catalog shares with the servers that read it. */
+  public HeapBudget heap() {
+    return heap;
   }
 
   /** Returns the source of the local datacenter. */

@@ -2,6 +2,7 @@ package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapSize;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -14,8 +15,6 @@ import java.util.OptionalInt;
  */
 @AutoValue
 public abstract class ClientLimits {
-  /** A connection with a small query. Its backlog is charged separately. */
-  private static final int CONNECTION_BYTES = 7_680;
 
   ClientLimits() {}
 
@@ -58,7 +57,7 @@ public abstract class ClientLimits {
 
   static int connectionsForHeap() {
     return (int)
-        Math.max(64, Math.min(4_096, HeapShare.DNS_CONNECTIONS.bytes() / CONNECTION_BYTES));
+        Math.max(64, Math.min(4_096, HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION));
   }
 
   /** The rules for connections with and without TLS. */

@@ -6,6 +6,8 @@ import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.ResponseBlocks;
 import io.paceline.dns.wire.ResponseTemplate;
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
 import io.paceline.memory.HeapShare;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -97,20 +99,25 @@ public final class ResponseCache {
   }
 
   private final AtomicReferenceArray<@Nullable Entry> slots = new AtomicReferenceArray<>(SLOTS);
-  private final long bytesMax;
+  private final HeapAccount heap;
 
   /** Guarded by this, as are all writes to the slots. */
   private long bytes;
 
   private int hand;
 
-  ResponseCache(long bytesMax) {
-    this.bytesMax = bytesMax;
+  ResponseCache(HeapAccount heap) {
+    this.heap = heap;
   }
 
   /** Its share of the heap, and not more than 64 MiB. */
-  public static ResponseCache ofHeap() {
-    return new ResponseCache(HeapShare.DNS_CACHE.bytesUpTo(64L << 20));
+  public static ResponseCache of(HeapBudget heap) {
+    return new ResponseCache(heap.open(HeapShare.DNS_CACHE, 64L << 20));
+  }
+
+  /** Gives its memory back to the budget, after the last query. */
+  public void close() {
+    heap.resize(0);
   }
 
   /** The cached response to a question of class IN, if still valid. Allocates nothing. */
@@ -147,7 +154,7 @@ public final class ResponseCache {
       return new ResponseTemplate(response, blocks);
     }
     Entry entry = new Entry(query, response, blocks, dependency, catalog, nowEpochMillis);
-    if (entry.sizeBytes <= bytesMax / 16) {
+    if (entry.sizeBytes <= heap.limit() / 16) {
       put(entry);
     }
     return entry;
@@ -155,6 +162,7 @@ public final class ResponseCache {
 
   private synchronized void put(Entry entry) {
     set(slotOf(entry), entry);
+    long bytesMax = heap.limit();
     for (int turns = 0; bytes > bytesMax && turns < 2 * SLOTS; turns++) {
       hand = (hand + 1) % SLOTS;
       Entry other = slots.get(hand);
@@ -165,6 +173,7 @@ public final class ResponseCache {
         other.used = false;
       }
     }
+    heap.resize(bytes);
   }
 
   private void set(int slot, @Nullable Entry entry) {

@@ -16,6 +16,7 @@ import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.query.DnsCounters;
+import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -67,9 +68,13 @@ public final class Listeners {
 
   /** Listens for UDP and TCP. */
   public static Listeners open(
-      DnsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      DnsConfig config,
+      NettyTransport transport,
+      List<ServerLoop> loops,
+      DnsCounters counters,
+      HeapBudget heap)
       throws IOException {
-    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null);
+    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null, heap);
     var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS);
     listeners.listenAt(config.bind());
     return listeners;
@@ -77,14 +82,19 @@ public final class Listeners {
 
   /** Listens for DNS over TLS. */
   public static Listeners openTls(
-      DnsTlsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      DnsTlsConfig config,
+      NettyTransport transport,
+      List<ServerLoop> loops,
+      DnsCounters counters,
+      HeapBudget heap)
       throws IOException {
     ClientLimits limits =
         ClientLimits.builder()
             .idleTimeout(config.idleTimeout())
             .connectionsMax(config.connectionsMax())
             .build();
-    var acceptor = new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters));
+    var acceptor =
+        new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters), heap);
     var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS_OVER_TLS);
     listeners.listenAt(config.bind());
     return listeners;

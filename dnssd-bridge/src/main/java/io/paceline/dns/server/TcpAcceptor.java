@@ -16,7 +16,9 @@ import io.paceline.concurrent.Futures;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapBudget;
 import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapSize;
 import io.paceline.ratelimit.ConnectionSlots;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,9 +41,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       new WriteBufferWaterMark(32 * 1024, 128 * 1024);
   private static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
 
-  /** Half of the share: a server has one acceptor for TCP and one for TLS. */
-  private final FairBudget<InetAddress> backlogs =
-      new FairBudget<>(HeapShare.DNS_BACKLOGS.bytes() / 2);
+  private final FairBudget<InetAddress> backlogs;
 
   private final List<ServerLoop> loops;
   private final ClientLimits settings;
@@ -55,14 +55,21 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       List<ServerLoop> loops,
       ClientLimits settings,
       DnsCounters counters,
-      @Nullable TlsHandshakes tls) {
+      @Nullable TlsHandshakes tls,
+      HeapBudget heap) {
     this.loops = loops;
     this.settings = settings;
     this.counters = counters;
     this.tls = tls;
+    // Half of the share: a server has one acceptor for TCP and one for TLS.
+    this.backlogs =
+        new FairBudget<>(heap.open(HeapShare.DNS_BACKLOGS, HeapShare.DNS_BACKLOGS.bytes() / 2));
+    long bytesMax = (long) settings.connectionsMax() * HeapSize.DNS_CONNECTION;
     this.slots =
         ConnectionSlots.withLimitPerAddress(
-            settings.connectionsMax(), settings.connectionsPerAddressMax());
+            heap.open(HeapShare.DNS_CONNECTIONS, bytesMax),
+            HeapSize.DNS_CONNECTION,
+            settings.connectionsPerAddressMax());
   }
 
   @Override

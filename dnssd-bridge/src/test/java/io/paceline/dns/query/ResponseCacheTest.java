@@ -21,6 +21,8 @@ import io.paceline.dns.zone.DnsQuestion;
 import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
 import io.paceline.dns.zone.ServiceLoads;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeSource;
 import java.lang.ref.WeakReference;
@@ -218,7 +220,7 @@ class ResponseCacheTest {
 
   @Test
   void nonexistent_names_are_not_cached() throws Exception {
-    var cache = new ResponseCache(1 << 20);
+    var cache = new ResponseCache(new HeapBudget().open(HeapShare.DNS_CACHE, 1 << 20));
     var random = new SplittableRandom(3);
     for (int i = 0; i < 1_000; i++) {
       String hex = String.format("%08x", random.nextInt());
@@ -236,7 +238,7 @@ class ResponseCacheTest {
   @Test
   @Promise("L8")
   void memory_is_bounded_and_queried_entries_stay_cached() throws Exception {
-    var cache = new ResponseCache(20_000);
+    var cache = new ResponseCache(new HeapBudget().open(HeapShare.DNS_CACHE, 20_000));
     catalog.instance(at("hot", 1));
     put(cache, "hot.service.consul", Type.SRV);
     Set<Boolean> kept = new HashSet<>();

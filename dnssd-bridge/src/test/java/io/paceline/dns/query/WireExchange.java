@@ -11,6 +11,8 @@ import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
 import io.paceline.dns.wire.WireBuffer;
 import io.paceline.dns.zone.DnsResponder;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -43,7 +45,7 @@ public final class WireExchange {
         new QueryProcessor(
             new DnsResponder(config),
             catalog,
-            new ResponseCache(1 << 20),
+            new ResponseCache(new HeapBudget().open(HeapShare.DNS_CACHE, 1 << 20)),
             config,
             edns,
             counters,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
+import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,12 @@ class TcpAcceptorTest {
   void failed_accept_pauses_the_socket_for_a_second() {
     var socket =
         new EmbeddedChannel(
-            new TcpAcceptor(List.of(), ClientLimits.builder().build(), new DnsCounters(), null));
+            new TcpAcceptor(
+                List.of(),
+                ClientLimits.builder().build(),
+                new DnsCounters(),
+                null,
+                new HeapBudget()));
     socket.freezeTime();
 
     socket.pipeline().fireExceptionCaught(new IOException("Too many open files"));

@@ -3,7 +3,6 @@ package io.paceline.gossip.engine;
 import io.paceline.catalog.Freshness;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.replication.CatalogCounter;
-import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;
@@ -17,7 +16,7 @@ import java.util.Map;
  * @param swim what the failure detector counted
  * @param dropped messages of peers that the Serf layer dropped, by reason
  * @param catalog what the service catalog counted
- * @param catalogMemory how full the service catalog is
+ * @param rejected the worst freshness of the services whose changes are being rejected
  * @param queued queued broadcasts, by queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy
  * @param tally counts of events, queries, push/pulls and round trips
@@ -26,7 +25,7 @@ public record EngineMetrics(
     Map<SwimCounter, Long> swim,
     Map<SerfDrop, Long> dropped,
     Map<CatalogCounter, Long> catalog,
-    CatalogProtocol.Memory catalogMemory,
+    Freshness rejected,
     Map<String, Integer> queued,
     int healthScore,
     Tally tally) {
@@ -36,7 +35,7 @@ public record EngineMetrics(
           new Counters<>(SwimCounter.class).snapshot(),
           new Counters<>(SerfDrop.class).snapshot(),
           new Counters<>(CatalogCounter.class).snapshot(),
-          new CatalogProtocol.Memory(0, 0, Freshness.CURRENT),
+          Freshness.CURRENT,
           new LinkedHashMap<>(),
           0,
           new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().metrics()));

@@ -31,6 +31,9 @@ import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,8 +97,9 @@ public final class LayeredEngine implements GossipEngine {
       MessageSizer sizer,
       RandomGenerator random,
       @Nullable KeyManager keys,
-      Outbox out) {
-    this(config, sizer, random, keys, out, null);
+      Outbox out,
+      HeapBudget heap) {
+    this(config, sizer, random, keys, out, heap, null);
   }
 
   LayeredEngine(
@@ -104,6 +108,7 @@ public final class LayeredEngine implements GossipEngine {
       RandomGenerator random,
       @Nullable KeyManager keys,
       Outbox out,
+      HeapBudget heap,
       @Nullable PreloadedMembers preloaded) {
     this.preloaded = preloaded;
     this.config = config;
@@ -112,6 +117,7 @@ public final class LayeredEngine implements GossipEngine {
     deliveries = new DeliveryGate(out);
     isolation = new IsolationDetector(config.swim().probe().interval());
 
+    HeapAccount members = heap.open(HeapShare.MEMBERS);
     swim =
         new SwimProtocol(
             config.name(),
@@ -121,7 +127,8 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             out,
             new SwimOutput(),
-            new JoinPolicyAdmission(config.joinPolicy(), config.authenticated()));
+            new JoinPolicyAdmission(config.joinPolicy(), config.authenticated()),
+            members);
     serf =
         new SerfProtocol(
             config.name(),
@@ -131,10 +138,11 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             random,
             keys,
-            new SerfOutput());
+            new SerfOutput(),
+            members);
     catalog =
         new CatalogProtocol(
-            config.name(), config.catalog(), swim.timers(), random, new CatalogOutput());
+            config.name(), config.catalog(), swim.timers(), random, new CatalogOutput(), heap);
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, seeds, random);
     freshness =
@@ -375,7 +383,7 @@ public final class LayeredEngine implements GossipEngine {
         swim.counters().snapshot(),
         serf.drops().snapshot(),
         catalog.counters().snapshot(),
-        catalog.memory(),
+        catalog.rejectedFreshness(),
         queued,
         swim.healthScore(),
         new EngineMetrics.Tally(

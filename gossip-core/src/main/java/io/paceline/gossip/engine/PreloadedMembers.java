@@ -10,6 +10,7 @@ import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.swim.WatchRing;
+import io.paceline.memory.HeapBudget;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -45,7 +46,7 @@ public final class PreloadedMembers {
   /** Returns an engine without a keyring that has these members once it is started. */
   public LayeredEngine newEngine(
       EngineConfig config, MessageSizer sizer, RandomGenerator random, Outbox out) {
-    return new LayeredEngine(config, sizer, random, null, out, this);
+    return new LayeredEngine(config, sizer, random, null, out, new HeapBudget(), this);
   }
 
   /** Must be called after the start of the catalog, and before that of the other layers. */

@@ -50,7 +50,10 @@ public final class NodeCatalog implements AutoCloseable {
     this.driver = driver;
     this.front =
         CatalogFront.open(
-            new GossipSource(events.catalog(), driver), remotes, ExpectedAnswer.MAX_WAIT);
+            new GossipSource(events.catalog(), driver),
+            remotes,
+            ExpectedAnswer.MAX_WAIT,
+            driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);

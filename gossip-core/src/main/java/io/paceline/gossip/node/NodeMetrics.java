@@ -17,6 +17,8 @@ import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.TrafficCounters;
+import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapUsage;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -97,12 +99,15 @@ public final class NodeMetrics {
       gauge(
           "paceline.catalog.staleness.seconds",
           "How long the gossip catalog has been stale; otherwise 0.");
-  private static final MetricFamily CATALOG_MEMORY =
+  private static final MetricFamily HEAP_BYTES =
+      gauge("paceline.heap.share.bytes", "Memory that is charged to each share of the heap.")
+          .tag("share", HeapShare.values());
+  private static final MetricFamily HEAP_UTILIZATION =
       gauge(
-              "paceline.catalog.memory.bytes",
-              "Heap that the services of the other members use, and its limit. One member may use"
-                  + " only as much as remains free, so a large one is rejected earlier.")
-          .tag("kind", "used", "limit");
+              "paceline.heap.share.utilization.percent",
+              "How near each share is to its limit. At 100, its largest sender is rejected."
+                  + " What can be evicted does not count, so a cache is always at 0.")
+          .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =
       counter("paceline.catalog", "Events of the catalog's replication.")
           .tag("event", CatalogCounter.values());
@@ -119,8 +124,8 @@ public final class NodeMetrics {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
-    gathered.addFreshness(
-        catalog.front().snapshot().freshness().and(engine.catalogMemory().rejected()));
+    driver.heap().usage().forEach(gathered::addHeap);
+    gathered.addFreshness(catalog.front().snapshot().freshness().and(engine.rejected()));
     gathered.add(CHECK_WATCHES_REFUSED, catalog.checkWatchesRefused());
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
@@ -132,11 +137,15 @@ public final class NodeMetrics {
     engine.swim().forEach((counter, count) -> add(SWIM, count, word(counter)));
     engine.dropped().forEach((reason, count) -> add(DROPPED, count, word(reason)));
     engine.catalog().forEach((counter, count) -> add(CATALOG, count, word(counter)));
-    add(CATALOG_MEMORY, engine.catalogMemory().usedBytes(), "used");
-    add(CATALOG_MEMORY, engine.catalogMemory().limitBytes(), "limit");
+
     engine.queued().forEach((queue, size) -> add(QUEUED, size, queue));
     add(HEALTH, engine.healthScore());
     addTally(engine.tally());
+  }
+
+  private void addHeap(HeapUsage usage) {
+    add(HEAP_BYTES, usage.bytes(), word(usage.share()));
+    add(HEAP_UTILIZATION, usage.utilizationPercent(), word(usage.share()));
   }
 
   private void addTally(EngineMetrics.Tally tally) {

@@ -4,15 +4,21 @@ import io.paceline.catalog.Transport;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapUsage;
 import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Describes what keeps a node from reaching its peers. */
+/** Describes what keeps a node from reaching its peers, and the limits that it is near. */
 public final class NodeProblems {
   /** A firewall or a wrong key usually concerns all peers, so a few examples are enough. */
   private static final int EXAMPLES_MAX = 3;
+
+  /** The threshold of the alert PacelineLimitAlmostReached. */
+  private static final int ALMOST_FULL_PERCENT = 70;
 
   private static final List<Map.Entry<Reason, String>> MISMATCHES =
       List.of(
@@ -27,7 +33,7 @@ public final class NodeProblems {
    * Returns one message for each problem. A seed matters only while the catalog is not current.
    * Call it on the engine's thread.
    */
-  public static List<String> of(GossipEngine engine, SeedLog seeds) {
+  public static List<String> of(GossipEngine engine, SeedLog seeds, HeapBudget heap) {
     List<String> problems = new ArrayList<>();
     if (!engine.catalog().freshness().isCurrent()) {
       seeds.failures().stream().limit(EXAMPLES_MAX).forEach(problems::add);
@@ -38,6 +44,13 @@ public final class NodeProblems {
         problems.add(
             "%s does not get through between this member and %s; check the firewalls for the gossip port"
                 .formatted(transport, examples(peers)));
+      }
+    }
+    for (HeapUsage usage : heap.usage()) {
+      if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
+        problems.add(
+            "%s are at %d %% of their limit (heap share %s)"
+                .formatted(contents(usage.share()), usage.utilizationPercent(), usage.share()));
       }
     }
     return List.copyOf(problems);
@@ -53,6 +66,17 @@ public final class NodeProblems {
           .ifPresent(warnings::add);
     }
     return List.copyOf(warnings);
+  }
+
+  private static String contents(HeapShare share) {
+    return switch (share) {
+      case REPLICAS -> "the services of other members";
+      case REGISTRATIONS -> "the services of this member";
+      case MEMBERS -> "the members";
+      case WAN_TOPICS -> "the imported and exported services";
+      case HTTP_CONNECTIONS, DNS_CONNECTIONS -> "the connections of clients";
+      default -> "the buffered messages";
+    };
   }
 
   private static String examples(List<String> names) {

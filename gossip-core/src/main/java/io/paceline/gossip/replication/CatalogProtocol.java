@@ -20,6 +20,7 @@ import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapBudget;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -97,18 +98,19 @@ public final class CatalogProtocol {
       ReplicationConfig config,
       DeadlineQueue timers,
       RandomGenerator random,
-      CatalogOutbox outbox) {
+      CatalogOutbox outbox,
+      HeapBudget heap) {
     this.localName = localName;
     this.outbox = outbox;
     peers = new PeerTable(random);
-    fragments = new Fragments(config, outbox, peers, counters, random, localName);
+    fragments = new Fragments(config, outbox, peers, counters, random, localName, heap);
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
 
     view = new CatalogView(peers);
     refusedMembers = new RefusedMembers(view, timers);
-    replicas = new Replicas(config, peers, view, counters);
+    replicas = new Replicas(config, peers, view, counters, heap);
     refused = new RefusedLogs(view, outbox);
-    local = new LocalLog(config, localName);
+    local = new LocalLog(config, localName, heap);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, refused, transmitter);
     catchUp = new CatchUp(localName, timers, peers, antiEntropy);
@@ -132,7 +134,13 @@ public final class CatalogProtocol {
     ackResponder =
         new AckResponder(localName, outbox, peers, replicas, refused, antiEntropy, transmitter);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
-    local.log().listener((before, after) -> view.change(localName, before, after));
+    local
+        .log()
+        .listener(
+            (before, after) -> {
+              local.charge();
+              view.change(localName, before, after);
+            });
   }
 
   // Inputs.
@@ -372,15 +380,9 @@ public final class CatalogProtocol {
     return replicas.size();
   }
 
-  /**
-   * The memory that the other members' services use. Above the limit, their changes are rejected.
-   *
-   * @param rejected the worst freshness of the services whose changes are being rejected
-   */
-  public record Memory(long usedBytes, long limitBytes, Freshness rejected) {}
-
-  public Memory memory() {
-    return new Memory(replicas.heapBytes(), replicas.heapBytesMax(), refused.freshness());
+  /** Returns the worst freshness of the services whose changes are being rejected. */
+  public Freshness rejectedFreshness() {
+    return refused.freshness();
   }
 
   public Counters<CatalogCounter> counters() {

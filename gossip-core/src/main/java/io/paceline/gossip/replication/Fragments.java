@@ -5,6 +5,7 @@ import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapBudget;
 import io.paceline.memory.HeapShare;
 import io.paceline.memory.HeapSize;
 import java.nio.ByteBuffer;
@@ -63,8 +64,7 @@ final class Fragments {
   private final Map<Long, Outgoing> sending = new LinkedHashMap<>();
 
   /** Both directions, by peer. */
-  private final FairBudget<String> memory =
-      new FairBudget<>(HeapShare.FRAGMENTS.bytesUpTo(4L * CatalogLimits.TRANSFER_BYTES));
+  private final FairBudget<String> memory;
 
   /**
    * Completed transfers are kept briefly, without their bytes, because the last ack may be lost.
@@ -77,7 +77,10 @@ final class Fragments {
       PeerTable peers,
       Counters<CatalogCounter> counters,
       RandomGenerator random,
-      String localName) {
+      String localName,
+      HeapBudget heap) {
+    long bytesMax = HeapShare.FRAGMENTS.bytesUpTo(4L * CatalogLimits.TRANSFER_BYTES);
+    this.memory = new FairBudget<>(heap.open(HeapShare.FRAGMENTS, bytesMax));
     this.outbox = outbox;
     this.peers = peers;
     this.counters = counters;

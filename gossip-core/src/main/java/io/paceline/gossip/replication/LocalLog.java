@@ -7,6 +7,9 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -40,6 +43,7 @@ final class LocalLog {
   private final Deque<Tombstone> tombstones = new ArrayDeque<>();
 
   private final OwnerLog log;
+  private final HeapAccount account;
 
   /** The stored epoch, until this run has chosen one. */
   private long epochChosen;
@@ -47,10 +51,24 @@ final class LocalLog {
   private long epochWitnessed;
   private Reserved reserved = Reserved.NOTHING;
 
-  LocalLog(ReplicationConfig config, String node) {
+  LocalLog(ReplicationConfig config, String node, HeapBudget heap) {
     this.config = config;
     this.node = node;
     this.log = new OwnerLog(node, new LogId(0, 0));
+    this.account = heap.open(HeapShare.REGISTRATIONS);
+    account.utilization(this::utilization);
+  }
+
+  /** Records the size of the log, and of the registry's copy of it. */
+  void charge() {
+    account.resize(2 * log.heapBytes());
+  }
+
+  private double utilization() {
+    double ofHeap = (double) log.heapBytes() / config.localHeapMax();
+    double ofBytes = (double) log.bytes() / config.ownerBytesMax();
+    double ofRecords = (double) log.services() / config.ownerRecordsMax();
+    return Math.max(ofHeap, Math.max(ofBytes, ofRecords));
   }
 
   OwnerLog log() {

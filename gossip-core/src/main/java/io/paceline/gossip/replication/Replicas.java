@@ -1,8 +1,13 @@
 package io.paceline.gossip.replication;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -55,10 +60,14 @@ final class Replicas {
   /** Dead or left owners and when they became so, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
+  private final HeapAccount account;
   private final RecordPool pool = new RecordPool();
 
   /** Of all logs but the local one, before the savings of the pool. */
   private long heapBytes;
+
+  /** The part of that in the logs of owners that are down. */
+  private long downHeapBytes;
 
   private final RunningFolds folds = new RunningFolds();
 
@@ -66,11 +75,14 @@ final class Replicas {
       ReplicationConfig config,
       PeerTable peers,
       CatalogView view,
-      Counters<CatalogCounter> counters) {
+      Counters<CatalogCounter> counters,
+      HeapBudget heap) {
     this.config = config;
     this.peers = peers;
     this.view = view;
     this.counters = counters;
+    this.account = heap.open(HeapShare.REPLICAS, config.replicasHeapMax());
+    account.utilization(this::utilization);
   }
 
   @Nullable OwnerLog log(String owner) {
@@ -90,8 +102,25 @@ final class Replicas {
     return heapBytes - pool.savedBytes();
   }
 
-  long heapBytesMax() {
-    return config.replicasHeapMax();
+  /** Returns about what is free, or would be without the logs of owners that are down. */
+  long availableBytes() {
+    return account.limit() - heapBytesOfOwnersUp();
+  }
+
+  /** Assumes that all logs gain equally from the pool. */
+  private long heapBytesOfOwnersUp() {
+    return (long) (heapBytes() * (1 - (double) downHeapBytes / Math.max(1, heapBytes)));
+  }
+
+  /** The largest owner is rejected first, when it holds as much as remains free. */
+  private double utilization() {
+    long largest =
+        logs.values().stream()
+            .filter(log -> peers.capable(log.owner()) != null)
+            .mapToLong(OwnerLog::heapBytes)
+            .max()
+            .orElse(0);
+    return account.partOfLimit(heapBytesOfOwnersUp() + largest);
   }
 
   /** Records of all logs, tombstones included. */
@@ -161,7 +190,14 @@ final class Replicas {
       view.hideServices(peer.name(), visible);
       forget(log);
     }
-    return downSince.remove(peer.name()) == null ? null : log;
+    return log != null && clearDown(log) ? log : null;
+  }
+
+  /** Returns whether its owner was recorded as down. */
+  private boolean clearDown(OwnerLog log) {
+    boolean wasDown = downSince.remove(log.owner()) != null;
+    downHeapBytes -= wasDown ? log.heapBytes() : 0;
+    return wasDown;
   }
 
   /** Shows the log of an owner that has returned. */
@@ -179,7 +215,9 @@ final class Replicas {
     view.hide(name, visibleInstances(log));
     if (log != null) {
       hide(log);
-      downSince.putIfAbsent(name, nowNanos);
+      if (downSince.putIfAbsent(name, nowNanos) == null) {
+        downHeapBytes += log.heapBytes();
+      }
     }
     if (downSince.size() > CatalogLimits.LOGS_DOWN) {
       forgetLongestDown();
@@ -199,12 +237,7 @@ final class Replicas {
   }
 
   private void forgetLongestDown() {
-    String name = downSince.keySet().iterator().next();
-    downSince.remove(name);
-    OwnerLog log = logs.get(name);
-    if (log != null) {
-      forget(log);
-    }
+    forget(requireNonNull(logs.get(downSince.keySet().iterator().next())));
   }
 
   private void forget(OwnerLog log) {
@@ -212,7 +245,8 @@ final class Replicas {
     log.records().forEach(pool::release);
     logs.remove(log.owner());
     hide(log);
-    downSince.remove(log.owner());
+    clearDown(log);
+    account.resize(heapBytes());
   }
 
   // Blocks from peers.
@@ -231,7 +265,10 @@ final class Replicas {
       return Outcome.NEEDS_WHOLE; // otherwise surviving services would briefly disappear
     }
     LogBlock decoded = decodeIfRoom(log, begins, block);
-    return decoded == null ? Outcome.REFUSED : merge(log == null ? newLog(block) : log, decoded);
+    Outcome outcome =
+        decoded == null ? Outcome.REFUSED : merge(log == null ? newLog(block) : log, decoded);
+    account.resize(heapBytes()); // decoding has taken more than is kept
+    return outcome;
   }
 
   private Outcome merge(OwnerLog log, LogBlock block) {
@@ -251,6 +288,7 @@ final class Replicas {
     long before = log.heapBytes();
     log.restart(logId);
     heapBytes += log.heapBytes() - before;
+    account.resize(heapBytes());
   }
 
   private OwnerLog newLog(LogBlock block) {
@@ -283,15 +321,15 @@ final class Replicas {
     }
     long held = log == null ? 0 : log.heapBytes();
     long more = base.heapBytes() + decoded.heapGrowth() - held;
-    return makeRoom(() -> more <= FairBudget.room(held, heapBytes(), heapBytesMax()))
+    return makeRoom(() -> more <= FairBudget.room(held, heapBytes(), account.limit()))
         ? decoded.block()
         : null;
   }
 
   /** New records must fit beside those that they replace, whose parts may have other holders. */
   private boolean makeRoomToDecode(long bytes) {
-    return bytes <= FairBudget.room(0, 0, heapBytesMax())
-        && makeRoom(() -> heapBytes() + bytes <= heapBytesMax());
+    return bytes <= FairBudget.room(0, 0, account.limit())
+        && makeRoom(() -> account.tryResize(heapBytes() + bytes));
   }
 
   /** Makes room at the cost of logs that are hidden anyway. */

@@ -7,6 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol.FormerMember;
 import io.paceline.gossip.swim.MemberSize;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.memory.HeapAccount;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +38,11 @@ final class MemberDirectory {
   private @Nullable List<Member> view;
   private long changes;
   private long heapBytes;
+  private final HeapAccount heap;
+
+  MemberDirectory(HeapAccount heap) {
+    this.heap = heap;
+  }
 
   /** Fills the empty directory. */
   void preload(PreloadedEntries entries) {
@@ -81,6 +87,7 @@ final class MemberDirectory {
   private void changed() {
     view = null;
     changes++;
+    heap.resize(heapBytes);
   }
 
   /** A counter that changes with every modification. */
@@ -92,8 +99,18 @@ final class MemberDirectory {
     return byName.size();
   }
 
-  long heapBytes() {
-    return heapBytes;
+  boolean exceedsHeap() {
+    return heapBytes > heap.limit();
+  }
+
+  /** Returns how near it is to a limit. Former members do not count, because they make room. */
+  double utilization(int membersMax) {
+    double upBytes =
+        entries().stream()
+            .filter(entry -> !entry.isFailedOrLeft())
+            .mapToLong(entry -> MemberSize.of(entry.swim()))
+            .sum();
+    return Math.max(upBytes / MemberSize.admittedOf(heap.limit()), (double) up() / membersMax);
   }
 
   List<MemberEntry> entries() {

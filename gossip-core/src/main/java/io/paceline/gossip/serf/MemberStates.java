@@ -11,7 +11,6 @@ import io.paceline.gossip.cluster.MembershipEvent.Updated;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.RecentIntents.Recent;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.memory.HeapShare;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -172,7 +171,7 @@ final class MemberStates {
    */
   private void makeRoom() {
     while (directory.up() < directory.size()
-        && (directory.size() >= membersMax || directory.heapBytes() > HeapShare.MEMBERS.bytes())) {
+        && (directory.size() >= membersMax || directory.exceedsHeap())) {
       forget(directory.firstDeparted().orElseThrow());
     }
   }

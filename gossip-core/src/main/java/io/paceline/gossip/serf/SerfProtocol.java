@@ -24,6 +24,7 @@ import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapAccount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,8 +61,8 @@ public final class SerfProtocol implements SwimDelegate {
   private final int retransmitMultiplier;
   private final SerfEvents events;
 
-  private final MemberDirectory directory = new MemberDirectory();
-  private final ListedMembers listedMembers = new ListedMembers(directory);
+  private final MemberDirectory directory;
+  private final ListedMembers listedMembers;
   private final KnownTags tags = new KnownTags();
   private final Counters<SerfDrop> drops = new Counters<>(SerfDrop.class);
   private final LamportLimit limit = new LamportLimit();
@@ -102,13 +103,17 @@ public final class SerfProtocol implements SwimDelegate {
       MessageSizer sizer,
       RandomGenerator random,
       @Nullable KeyManager keys,
-      SerfEvents events) {
+      SerfEvents events,
+      HeapAccount heap) {
     this.localName = localName;
     this.swim = swim;
     this.config = config;
     this.retransmitMultiplier = swimConfig.gossip().retransmitMultiplier();
     this.events = events;
     SerfConfig.Memory memory = config.memory();
+    directory = new MemberDirectory(heap);
+    listedMembers = new ListedMembers(directory);
+    heap.utilization(() -> directory.utilization(memory.membersMax()));
     recent = new RecentIntents(memory.membersMax());
     broadcasts = new SerfBroadcasts(sizer);
     coordinates = new NetworkCoordinates(localName, random, drops);

@@ -25,6 +25,11 @@ public final class MemberSize {
     return of(member.name(), member.meta());
   }
 
+  /** Returns the limit for new members. The last eighth is for known members whose tags grow. */
+  public static long admittedOf(long limitBytes) {
+    return limitBytes / 8 * 7;
+  }
+
   /**
    * Returns the number of tags. Serf encodes them as a marker byte and a msgpack map; only a small
    * map's size is read.

@@ -177,8 +177,8 @@ final class Membership {
 
   /** Former members make room: the limit is one on members that are alive or suspect. */
   private boolean makeRoom(long nowNanos, Alive alive) {
-    // The last eighth is kept for known members whose tags grow.
-    long heapMax = SwimLimits.MEMBERS_HEAP_MAX / 8 * 7 - MemberSize.of(alive.node(), alive.meta());
+    long heapMax =
+        MemberSize.admittedOf(core.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
     while (core.table.size() >= core.config.admission().membersMax()
         || core.table.heapBytes() > heapMax) {
       SwimMember purged = core.table.purgeLongestDown();
@@ -192,7 +192,7 @@ final class Membership {
 
   private boolean hasRoomToChange(SwimMember known, Alive alive) {
     long growth = MemberSize.of(alive.node(), alive.meta()) - MemberSize.of(known);
-    return growth <= Math.max(0, SwimLimits.MEMBERS_HEAP_MAX - core.table.heapBytes());
+    return growth <= Math.max(0, core.heap.limit() - core.table.heapBytes());
   }
 
   private void refuse(long nowNanos, Alive alive) {

@@ -1,6 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.memory.HeapAccount;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -19,6 +20,10 @@ final class SwimCore {
   final SwimDelegate delegate;
   final AdmissionPolicy admission;
   final MemberTable table;
+
+  /** Limits the members. The Serf layer charges them, because it remembers them for longer. */
+  final HeapAccount heap;
+
   final LocalHealth health;
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
@@ -33,7 +38,8 @@ final class SwimCore {
       MessageSizer sizer,
       SwimOutbox out,
       SwimDelegate delegate,
-      AdmissionPolicy admission) {
+      AdmissionPolicy admission,
+      HeapAccount heap) {
     this.localName = localName;
     this.config = config;
     this.roundTrips = new RecentRoundTrips(config.probe().timeout());
@@ -42,6 +48,7 @@ final class SwimCore {
     this.out = out;
     this.delegate = delegate;
     this.admission = admission;
+    this.heap = heap;
     this.table = new MemberTable(random);
     this.health = new LocalHealth(config.probe().healthMultiplierMax());
     this.suspicionHistory = new SuspicionHistory(table::isUp);

@@ -2,7 +2,6 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Versions;
-import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
@@ -24,9 +23,6 @@ final class SwimLimits {
 
   /** Unverified members that are pinged concurrently. */
   static final int UNVERIFIED_MEMBERS_MAX = 4_096;
-
-  /** Memory for members, by {@link MemberSize}. */
-  static final long MEMBERS_HEAP_MAX = HeapShare.MEMBERS.bytes();
 
   /** Unverified members per second that are also pinged indirectly and over TCP. */
   static final int UNVERIFIED_FALLBACKS_PER_SECOND = 16;

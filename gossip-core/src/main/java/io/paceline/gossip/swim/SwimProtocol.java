@@ -15,6 +15,7 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
+import io.paceline.memory.HeapAccount;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
@@ -74,7 +75,8 @@ public final class SwimProtocol implements SwimView {
       MessageSizer sizer,
       SwimOutbox out,
       SwimDelegate delegate,
-      AdmissionPolicy admission) {
+      AdmissionPolicy admission,
+      HeapAccount heap) {
     if (!SwimLimits.isName(localName)) {
       throw new IllegalArgumentException(
           "node names have 1 to 255 bytes and no control characters: \"" + localName + "\"");
@@ -82,7 +84,7 @@ public final class SwimProtocol implements SwimView {
 
     streams = new OutgoingStreams(out);
     fallback = new TcpFallbackOutbox(out, streams);
-    core = new SwimCore(localName, config, random, sizer, fallback, delegate, admission);
+    core = new SwimCore(localName, config, random, sizer, fallback, delegate, admission, heap);
     gossip = new Dissemination(core);
     pings = new PendingPings(core, streams);
     paths = new PeerPaths(core, pings, fallback);

@@ -21,6 +21,8 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -83,7 +85,8 @@ public final class NettyDriver implements AutoCloseable {
       EventLoops loops,
       Faults faults,
       Predicate<InetAddress> isMember,
-      Supplier<InetSocketAddress> bound) {}
+      Supplier<InetSocketAddress> bound,
+      HeapBudget heap) {}
 
   /** Makes an engine. */
   @FunctionalInterface
@@ -94,6 +97,7 @@ public final class NettyDriver implements AutoCloseable {
   private final Faults faults = new Faults(NettyDriver.class);
   private final TrafficCounters.Totals traffic =
       new TrafficCounters.Totals(new TrafficCounters(), new TrafficCounters());
+  private final HeapBudget heap = new HeapBudget();
   private final Settings settings;
   private final EventLoops loops;
   private final SeedResolver resolver;
@@ -114,7 +118,9 @@ public final class NettyDriver implements AutoCloseable {
     this.engineLoop = new EngineLoop(loops.engine(), owner, faults);
     this.packetCodec = new PacketCodec(settings.wire());
     this.sources = new SourceFilter(settings.allowed(), faults);
-    this.limits = new StreamLimits(this::isKnown, StreamLimits.BYTES_MAX);
+    this.limits =
+        new StreamLimits(
+            this::isKnown, heap.open(HeapShare.GOSSIP_STREAMS, StreamLimits.BYTES_MAX));
     StreamCodec streamCodec = new StreamCodec(settings.wire());
     this.streams =
         new PeerStreams(
@@ -157,6 +163,11 @@ public final class NettyDriver implements AutoCloseable {
       loops.close();
       throw e;
     }
+  }
+
+  /** Returns the memory that all parts of this node share. */
+  public HeapBudget heap() {
+    return heap;
   }
 
   /** Returns where both sockets are bound. */
@@ -298,7 +309,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   public Shared shared() {
-    return new Shared(settings, loops, faults, this::isMember, this::address);
+    return new Shared(settings, loops, faults, this::isMember, this::address, heap);
   }
 
   /** Returns traffic received and sent since the start. */

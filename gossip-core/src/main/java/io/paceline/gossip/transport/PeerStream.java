@@ -186,19 +186,25 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     begun = true;
     int count = in.readableBytes();
     shared.traffic().received().stream(count);
-    if (!hold(decoder.memoryFor(count))) {
-      shared.faults().count("stream closed: too little memory to receive it", peer, "");
-      closeFor(ctx, CloseReason.IO_ERROR);
+    if (!holdOrClose(ctx, decoder.memoryFor(count))) {
       return;
     }
     byte[] bytes = new byte[count];
     in.readBytes(bytes);
     Message message = decoder.feed(bytes, shared.limits().bytesLeft(peer));
-    if (message != null) {
+    if (message != null && holdOrClose(ctx, decoder.heapBytes())) {
       complete = true;
-      hold(decoder.heapBytes()); // never refused: the decoder was told how much is left
       listener.onMessage(this, message);
     }
+  }
+
+  private boolean holdOrClose(ChannelHandlerContext ctx, long bytes) {
+    boolean held = hold(bytes);
+    if (!held) {
+      shared.faults().count("stream closed: too little memory to receive it", peer, "");
+      closeFor(ctx, CloseReason.IO_ERROR);
+    }
+    return held;
   }
 
   /** Takes or gives back memory until this much is held; false if there is too little. */

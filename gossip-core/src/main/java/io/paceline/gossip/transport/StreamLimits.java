@@ -3,6 +3,7 @@ package io.paceline.gossip.transport;
 import io.paceline.collect.Multiset;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapAccount;
 import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -36,12 +37,12 @@ final class StreamLimits {
 
   /**
    * @param known whether an address is this host's own or a member's
-   * @param bytesMax what the messages of all streams, both ways, may take while they are received,
+   * @param heap what the messages of all streams, both ways, may take while they are received,
    *     handled or sent
    */
-  StreamLimits(Predicate<InetAddress> known, long bytesMax) {
+  StreamLimits(Predicate<InetAddress> known, HeapAccount heap) {
     this.known = known;
-    this.memory = new FairBudget<>(bytesMax);
+    this.memory = new FairBudget<>(heap);
   }
 
   /** Acquires a slot for an incoming stream; false if none is available. */

@@ -13,6 +13,7 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapBudget;
 import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -153,7 +154,8 @@ final class EngineNet {
               new Sizer(packets.overheadBytes()),
               random.split(),
               null,
-              this);
+              this,
+              new HeapBudget());
     }
 
     void command(Command command) {

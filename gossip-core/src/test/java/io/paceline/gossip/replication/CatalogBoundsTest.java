@@ -8,6 +8,8 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapUsage;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.time.Instant;
@@ -400,7 +402,7 @@ class CatalogBoundsTest {
       owner.register("small", "small-" + i);
       cluster.runFor(Duration.ofMillis(100));
     }
-    assertThat(full.catalog.memory().rejected().isStale()).isTrue();
+    assertThat(full.catalog.rejectedFreshness().isStale()).isTrue();
     assertThat(full.catalog.snapshot().service("web").entries()).hasSize(1);
     return full;
   }
@@ -436,6 +438,34 @@ class CatalogBoundsTest {
 
     assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
     assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
+  }
+
+  @Test
+  void utilization_counts_the_largest_owner_twice_and_an_owner_that_is_down_not_at_all() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
+    Node full = fullPeerOf(owner);
+    HeapUsage atLimit = usage(full, HeapShare.REPLICAS);
+    assertThat(atLimit.bytes()).isBetween(18_000L, HEAP_FOR_THREE / 2L);
+    assertThat(atLimit.utilizationPercent()).isGreaterThan(90);
+
+    full.catalog.onMemberDown(cluster.now(), "owner");
+    assertThat(usage(full, HeapShare.REPLICAS))
+        .isEqualTo(new HeapUsage(HeapShare.REPLICAS, atLimit.bytes(), 0));
+    full.catalog.onMemberUp(cluster.now(), owner.peer(false));
+    assertThat(usage(full, HeapShare.REPLICAS)).isEqualTo(atLimit);
+  }
+
+  @Test
+  void the_utilization_of_the_local_log_follows_its_nearest_limit() {
+    Node small = cluster.start("small", 0, true, limited(4, THREE, 256L << 20));
+    small.register("web", "w1");
+    assertThat(usage(small, HeapShare.REGISTRATIONS).utilizationPercent()).isEqualTo(25);
+    small.register(padded("big", THREE / 10 * 9));
+    assertThat(usage(small, HeapShare.REGISTRATIONS).utilizationPercent()).isBetween(90, 92);
+  }
+
+  private static HeapUsage usage(Node node, HeapShare share) {
+    return node.heap.usage().get(share.ordinal());
   }
 
   private Node node(String name) {

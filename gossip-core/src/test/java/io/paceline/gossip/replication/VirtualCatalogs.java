@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.memory.HeapBudget;
 import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -40,6 +41,7 @@ final class VirtualCatalogs {
     final PeerAddress address;
     final boolean capable;
     final DeadlineQueue timers = new DeadlineQueue();
+    final HeapBudget heap = new HeapBudget();
     final CatalogProtocol catalog;
     final List<Long> epochs = new ArrayList<>();
     final List<Bytes> received = new ArrayList<>();
@@ -60,7 +62,8 @@ final class VirtualCatalogs {
       this.address = address;
       this.capable = capable;
       this.catalog =
-          new CatalogProtocol(name, config, timers, new Random(random.nextLong()), new Wire(this));
+          new CatalogProtocol(
+              name, config, timers, new Random(random.nextLong()), new Wire(this), heap);
     }
 
     boolean isRunning() {

@@ -8,6 +8,8 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.HashSet;
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class ListedMembersTest {
   private static final int FORMER = 3 * ListedMembers.OLD_MAX;
 
-  private final MemberDirectory directory = new MemberDirectory();
+  private final MemberDirectory directory =
+      new MemberDirectory(new HeapBudget().open(HeapShare.MEMBERS));
   private final ListedMembers listed = new ListedMembers(directory);
 
   @Test

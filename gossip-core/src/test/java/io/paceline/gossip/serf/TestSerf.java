@@ -14,6 +14,8 @@ import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -55,7 +57,8 @@ final class TestSerf {
             new RealSizer(),
             new SplittableRandom(1),
             keys,
-            events);
+            events,
+            new HeapBudget().open(HeapShare.MEMBERS));
     swim.start(serf);
     serf.start(nowNanos, Instant.EPOCH);
     events.membership.clear();

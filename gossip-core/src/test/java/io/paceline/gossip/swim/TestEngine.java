@@ -9,6 +9,8 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -56,7 +58,8 @@ final class TestEngine {
             new TestSizer(),
             out,
             delegate,
-            admission);
+            admission,
+            new HeapBudget().open(HeapShare.MEMBERS));
     swim.start(nowNanos, Bytes.EMPTY);
   }
 

@@ -14,6 +14,7 @@ import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -47,7 +48,8 @@ final class RunningEngine implements AutoCloseable {
         EngineConfig.builder("node", PeerAddress.of(driver.address()), Map.of(), SwimConfig.local())
             .build();
     driver.start(
-        (out, sizer) -> new LayeredEngine(config, sizer, new SplittableRandom(1), null, out));
+        (out, sizer) ->
+            new LayeredEngine(config, sizer, new SplittableRandom(1), null, out, new HeapBudget()));
     driver.receive();
     nonMember = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     nonMember.setSoTimeout(500);

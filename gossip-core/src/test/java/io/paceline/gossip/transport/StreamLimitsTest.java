@@ -3,6 +3,8 @@ package io.paceline.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,7 +14,8 @@ import org.junit.jupiter.api.Test;
 final class StreamLimitsTest {
   private final InetAddress nonMember = ip(10, 0, 0, 1);
   private final InetAddress member = ip(10, 0, 0, 2);
-  private final StreamLimits limits = new StreamLimits(member::equals, 1_000);
+  private final StreamLimits limits =
+      new StreamLimits(member::equals, new HeapBudget().open(HeapShare.GOSSIP_STREAMS, 1_000));
 
   private static InetAddress ip(int... bytes) {
     byte[] address = new byte[bytes.length];
@@ -56,7 +59,9 @@ final class StreamLimitsTest {
   @Test
   void a_non_member_that_became_a_member_is_no_longer_bounded_by_its_address() {
     InetAddress[] joined = new InetAddress[1];
-    StreamLimits growing = new StreamLimits(ip -> ip.equals(joined[0]), 1_000);
+    StreamLimits growing =
+        new StreamLimits(
+            ip -> ip.equals(joined[0]), new HeapBudget().open(HeapShare.GOSSIP_STREAMS, 1_000));
     IntStream.range(0, 8).forEach(i -> growing.open(nonMember));
     assertThat(growing.open(nonMember)).isFalse();
 

@@ -12,6 +12,8 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -26,7 +28,8 @@ final class StreamMemoryTest {
   private static final int SHARED = 100_000;
   private static final PeerAddress PEER = new PeerAddress(InetAddress.getLoopbackAddress(), 1);
 
-  private final StreamLimits limits = new StreamLimits(ip -> true, 2 * SHARED);
+  private final StreamLimits limits =
+      new StreamLimits(ip -> true, new HeapBudget().open(HeapShare.GOSSIP_STREAMS, 2 * SHARED));
   private final Faults faults = new Faults(NettyDriver.class);
   private final StreamCodec codec = new StreamCodec(WireOptions.plain());
   private final PeerStream.Shared shared =

@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
@@ -113,7 +114,11 @@ public final class Agent implements AutoCloseable {
       http =
           parts.add(
               HttpServer.start(
-                  checked.httpBind(), httpMetrics.counting(api), security, httpFaults));
+                  checked.httpBind(),
+                  httpMetrics.counting(api),
+                  security,
+                  httpFaults,
+                  CatalogFront.of(paceline.catalog()).heap()));
       listening.complete(http);
       metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);

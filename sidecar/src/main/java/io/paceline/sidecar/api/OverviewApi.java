@@ -9,13 +9,11 @@ import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,9 +28,6 @@ public final class OverviewApi {
    * after every change.
    */
   private static final int CAUSES_MAX = 32;
-
-  /** The threshold of the alert PacelineCatalogAlmostFull. */
-  private static final int ALMOST_FULL_PERCENT = 70;
 
   private final GossipNode node;
   private final CatalogFront catalog;
@@ -119,31 +114,7 @@ public final class OverviewApi {
 
   private CompletableFuture<List<String>> allProblems() {
     return node.problems()
-        .thenCombine(
-            node.metrics(),
-            (ofGossip, metrics) ->
-                Stream.of(ofGossip, problems.get(), memoryProblem(metrics).stream().toList())
-                    .flatMap(List::stream)
-                    .toList());
-  }
-
-  /** Returns a warning if the catalog is almost full. */
-  private static Optional<String> memoryProblem(List<Metric> metrics) {
-    long percent =
-        100 * catalogBytes(metrics, "used") / Math.max(1, catalogBytes(metrics, "limit"));
-    return percent < ALMOST_FULL_PERCENT
-        ? Optional.empty()
-        : Optional.of("the catalog uses " + percent + " % of its memory; give the agent more");
-  }
-
-  private static long catalogBytes(List<Metric> metrics, String kind) {
-    return metrics.stream()
-        .filter(
-            metric ->
-                metric.name().equals("paceline.catalog.memory.bytes")
-                    && metric.tags().containsValue(kind))
-        .mapToLong(Metric::value)
-        .sum();
+        .thenApply(ofNode -> Stream.concat(ofNode.stream(), problems.get().stream()).toList());
   }
 
   private Overview overview(List<FailureJson> failures, List<String> allProblems) {

@@ -48,6 +48,10 @@ class MetricsReferenceTest {
               "Every member has these metrics. A catalog is [current, stale or"
                   + " unknown](catalog.md#current-stale-or-unknown)."),
           new Section(
+              "Memory",
+              "paceline_heap",
+              "Every member has these metrics, for each [share of the heap](limits.md#memory)."),
+          new Section(
               "Linked datacenters",
               "paceline_wan",
               "A member has these metrics if it knows a gateway, a [linked"

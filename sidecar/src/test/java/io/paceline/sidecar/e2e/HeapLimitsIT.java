@@ -128,7 +128,9 @@ final class HeapLimitsIT {
     awaitLog("catalog limit reached");
     await()
         .atMost(PATIENCE)
-        .until(() -> get("/v1/paceline/overview").content().toString().contains("% of its memory"));
+        .until(
+            () ->
+                get("/v1/paceline/overview").content().toString().contains("heap share REPLICAS"));
   }
 
   private void fillImports() throws IOException {

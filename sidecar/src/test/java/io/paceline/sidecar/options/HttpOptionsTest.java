@@ -7,6 +7,7 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
+import io.paceline.memory.HeapBudget;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.cli.PacelineCommand;
@@ -47,7 +48,8 @@ class HttpOptionsTest {
             LOOPBACK,
             call -> CompletableFuture.completedStage(HttpReply.text(200, "[]")),
             tls(issued.certificate(), issued.key()),
-            new Faults(HttpServer.class))) {
+            new Faults(HttpServer.class),
+            new HeapBudget())) {
       URI uri = URI.create("https://127.0.0.1:" + server.address().getPort() + "/v1/x");
       HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
       connection.setSSLSocketFactory(PemTls.client(ca.file()).context().getSocketFactory());

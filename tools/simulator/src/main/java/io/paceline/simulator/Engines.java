@@ -6,6 +6,7 @@ import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.engine.Outbox;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.memory.HeapBudget;
 import java.time.Instant;
 import java.util.Map;
 
@@ -36,7 +37,8 @@ interface Engines {
   /** The same with another configuration. */
   static GossipEngine layered(
       Simulation simulation, EngineConfig config, SeededRandom random, Outbox outbox) {
-    return new LayeredEngine(config, new Sizer(simulation.network().wire()), random, null, outbox);
+    return new LayeredEngine(
+        config, new Sizer(simulation.network().wire()), random, null, outbox, new HeapBudget());
   }
 
   /** The sizes of the wire that the packets will travel on. */

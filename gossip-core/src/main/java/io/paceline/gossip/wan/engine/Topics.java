@@ -4,6 +4,8 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.memory.HeapSize;
 import io.paceline.validation.Names;
 import java.util.LinkedHashMap;
@@ -22,13 +24,14 @@ final class Topics {
   private final WanState state;
   private final Routes routes;
   private final Exports exports;
-  private final FairBudget<String> budget = new FairBudget<>(WanLimits.TOPICS_HEAP);
+  private final FairBudget<String> budget;
   private final Map<TopicName, Topic> topics = new LinkedHashMap<>();
 
-  Topics(WanState state, Routes routes, Exports exports) {
+  Topics(WanState state, Routes routes, Exports exports, HeapBudget heap) {
     this.state = state;
     this.routes = routes;
     this.exports = exports;
+    this.budget = new FairBudget<>(heap.open(HeapShare.WAN_TOPICS, WanLimits.TOPICS_HEAP));
   }
 
   /** The topic, which the caller must use or {@link #release}; null at the limit. */

@@ -21,6 +21,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -116,14 +117,15 @@ public final class WanEngine {
       LanPool pool,
       WanMemory memory,
       RandomGenerator random,
-      WanOutbox out) {
+      WanOutbox out,
+      HeapBudget heap) {
     state = new WanState(config, pool, random, out);
     state.nowNanos = nowNanos;
     startedNanos = nowNanos;
     storedNanos = nowNanos;
     exports = new Exports(state);
     routes = new Routes(state, exports, this::onTopologyChanged);
-    topics = new Topics(state, routes, exports);
+    topics = new Topics(state, routes, exports, heap);
     imports = new Imports(state, routes, topics);
     standby = new Standby(state, routes);
     links = new Links(state, routes, topics, standby, this::onTopologyChanged);

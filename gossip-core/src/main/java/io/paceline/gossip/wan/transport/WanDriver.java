@@ -20,6 +20,7 @@ import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.memory.HeapBudget;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -48,6 +49,7 @@ public final class WanDriver implements Executor, AutoCloseable {
 
   private final EventLoop loop;
   private final Faults faults;
+  private final HeapBudget heap;
   private final WanTransport transport;
   private final Optional<WanTls> tls;
   private final EngineTimer timer;
@@ -67,6 +69,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     NettyDriver.Shared shared = node.shared();
     this.loop = shared.loops().streams();
     this.faults = shared.faults();
+    this.heap = shared.heap();
     this.afterBatch = afterBatch;
     this.transport = new WanTransport(shared, this, tls.map(WanTls::files));
     this.tls = tls;
@@ -103,7 +106,8 @@ public final class WanDriver implements Executor, AutoCloseable {
       WanConfig config, LanPool pool, List<String> stored, Consumer<List<String>> store) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
-    engine = new WanEngine(System.nanoTime(), config, pool, memory, random, new Output(store));
+    engine =
+        new WanEngine(System.nanoTime(), config, pool, memory, random, new Output(store), heap);
     timer.arm();
     tls.ifPresent(
         own ->

@@ -20,6 +20,7 @@ import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapAccount;
 import io.paceline.memory.HeapShare;
 import io.paceline.tls.PemTls;
 import java.net.InetAddress;
@@ -61,12 +62,14 @@ final class WanTransport {
   private final Set<WanChannel> connections = new HashSet<>();
   private final Set<WanChannel> unverified = new LinkedHashSet<>();
   private final Set<WanChannel> secured = new HashSet<>();
-  private long queuedBytes;
+  private final HeapAccount queued;
 
   WanTransport(NettyDriver.Shared node, WanDriver driver, Optional<PemTls> tls) {
     this.node = node;
     this.driver = driver;
     this.tls = tls;
+    this.queued = node.heap().open(HeapShare.WAN_QUEUES, QUEUED_BYTES_MAX);
+    queued.utilization(() -> queued.partOfLimit(queued.bytes()));
     this.codec = new PacketCodec(node.settings().wire().withCompress(false));
     // Not the pool's resolver: names of an unreachable datacenter could occupy all its threads.
     this.resolver = new SeedResolver(node.settings().nodeName() + "-wan", node.faults());
@@ -233,12 +236,12 @@ final class WanTransport {
    * queue.
    */
   boolean isCongested() {
-    return queuedBytes > QUEUED_BYTES_MAX / 64;
+    return queued.bytes() > queued.limit() / 64;
   }
 
   void onQueued(long bytes) {
-    queuedBytes += bytes;
-    while (bytes > 0 && queuedBytes > QUEUED_BYTES_MAX) {
+    queued.resize(queued.bytes() + bytes);
+    while (bytes > 0 && queued.bytes() > queued.limit()) {
       boolean strangers = unverified.stream().anyMatch(each -> each.queuedBytes() > 0);
       WanChannel slowest =
           Collections.max(

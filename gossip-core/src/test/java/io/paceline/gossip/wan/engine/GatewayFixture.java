@@ -13,6 +13,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wire.FuzzRules;
+import io.paceline.memory.HeapBudget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -43,7 +44,8 @@ final class GatewayFixture implements WanOutbox {
             new LanPool(local, List.of(local)),
             new WanMemory(1, List.of(), Map.of()),
             new SplittableRandom(1),
-            this);
+            this,
+            new HeapBudget());
     engine.onCatalog(0, new SnapshotBuilder().snapshot());
     engine.onImports(0, Map.of("web", true));
     advance(Duration.ofSeconds(2));

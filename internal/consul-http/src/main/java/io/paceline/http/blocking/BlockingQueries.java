@@ -2,6 +2,7 @@ package io.paceline.http.blocking;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.blocking.HttpResponseCache.Response;
 import io.paceline.http.routing.HttpCall;
@@ -51,7 +52,7 @@ public final class BlockingQueries {
   private final ServiceCatalog catalog;
   private final Executor executor;
   private final UnaryOperator<HttpReply> addHeaders;
-  private final QueryIndexes indexes = new QueryIndexes();
+  private final QueryIndexes indexes;
 
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
 
@@ -68,6 +69,7 @@ public final class BlockingQueries {
   public BlockingQueries(
       ServiceCatalog catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
     this.catalog = catalog;
+    this.indexes = new QueryIndexes(CatalogFront.of(catalog).heap());
     this.executor = executor;
     this.addHeaders = addHeaders;
   }

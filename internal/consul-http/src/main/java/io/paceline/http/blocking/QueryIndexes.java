@@ -2,6 +2,8 @@ package io.paceline.http.blocking;
 
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.memory.HeapAccount;
+import io.paceline.memory.HeapBudget;
 import io.paceline.memory.HeapShare;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,7 +17,7 @@ import java.util.Map;
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
-  private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20); // 10,000 reads
+  private static final long BYTES_MAX = 8 << 20; // 10,000 reads
 
   private record Indexed(String contentHash, boolean isStale, long index) {}
 
@@ -26,10 +28,15 @@ public final class QueryIndexes {
   private final Map<QueryKey, Indexed> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
+  private final HeapAccount account;
   private long bytes; // guarded by this
 
   // Starts at the time, so that an index from before a restart does not match other content.
   private long last = System.currentTimeMillis(); // guarded by this
+
+  QueryIndexes(HeapBudget heap) {
+    this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
+  }
 
   /** The response with its index. */
   HttpReply indexed(HttpCall call, HttpReply reply) {
@@ -54,10 +61,10 @@ public final class QueryIndexes {
     if (known.put(key, indexed) == null) {
       bytes += key.bytes();
     }
-    for (Iterator<QueryKey> eldest = known.keySet().iterator();
-        bytes > BYTES_MAX;
-        eldest.remove()) {
+    long bytesMax = Math.max(0, account.limit());
+    for (Iterator<QueryKey> eldest = known.keySet().iterator(); bytes > bytesMax; eldest.remove()) {
       bytes -= eldest.next().bytes();
     }
+    account.resize(bytes);
   }
 }

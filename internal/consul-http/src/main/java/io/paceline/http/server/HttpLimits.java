@@ -13,9 +13,6 @@ final class HttpLimits {
   static final long REQUESTS_BYTES_MAX =
       Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
 
-  /** The memory of all responses that wait for their clients. */
-  static final long RESPONSES_BYTES_MAX = HeapShare.HTTP_RESPONSES.bytes();
-
   /** A client that has read nothing for this long loses its response if another needs the room. */
   static final Duration STALL = Duration.ofSeconds(2);
 
@@ -34,9 +31,11 @@ final class HttpLimits {
 
   static final int QUERY_PARAMETERS_MAX = 64;
 
-  /** Each costs a file descriptor and 5 KiB. One source address gets half of them. */
-  static final int CONNECTIONS_MAX =
-      (int) Math.max(256, Math.min(10_240, HeapShare.HTTP_CONNECTIONS.bytes() / (5 << 10)));
+  /** What a connection with a small request takes. */
+  static final int CONNECTION_BYTES = 5 << 10;
+
+  /** Each costs a file descriptor. A small heap allows fewer, and one source address gets half. */
+  static final int CONNECTIONS_MAX = 10_240;
 
   /** The connections at the address for metrics and probes. */
   static final int METRICS_CONNECTIONS_MAX = 64;

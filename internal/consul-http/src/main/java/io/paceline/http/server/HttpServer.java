@@ -28,6 +28,8 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.ratelimit.ConnectionSlots;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
@@ -74,9 +76,14 @@ public final class HttpServer implements AutoCloseable {
    * @throws BindException if the address cannot be bound
    */
   public static HttpServer start(
-      InetSocketAddress address, HttpHandler handler, HttpSecurity security, Faults faults)
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      HeapBudget heap)
       throws IOException {
-    return start(address, handler, security, faults, HttpLimits.READ_DEADLINE, HttpLimits.IDLE_MAX);
+    return start(
+        address, handler, security, faults, HttpLimits.READ_DEADLINE, HttpLimits.IDLE_MAX, heap);
   }
 
   /**
@@ -87,6 +94,8 @@ public final class HttpServer implements AutoCloseable {
    */
   public static HttpServer startForMetrics(
       InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
+    HeapBudget heap = new HeapBudget(); // clients of the API must not displace the probes
+
     return start(
         ListenException.Protocol.METRICS,
         address,
@@ -94,7 +103,8 @@ public final class HttpServer implements AutoCloseable {
         new HttpSecurity(HttpTokens.NONE::identify, Rights.NONE, Optional.empty()),
         faults,
         HttpLimits.READ_DEADLINE,
-        HttpLimits.IDLE_MAX);
+        HttpLimits.IDLE_MAX,
+        heap);
   }
 
   static HttpServer start(
@@ -103,10 +113,18 @@ public final class HttpServer implements AutoCloseable {
       HttpSecurity security,
       Faults faults,
       Duration readDeadline,
-      Duration idle)
+      Duration idle,
+      HeapBudget heap)
       throws IOException {
     return start(
-        ListenException.Protocol.HTTP, address, handler, security, faults, readDeadline, idle);
+        ListenException.Protocol.HTTP,
+        address,
+        handler,
+        security,
+        faults,
+        readDeadline,
+        idle,
+        heap);
   }
 
   private static HttpServer start(
@@ -116,9 +134,10 @@ public final class HttpServer implements AutoCloseable {
       HttpSecurity security,
       Faults faults,
       Duration readDeadline,
-      Duration idle)
+      Duration idle,
+      HeapBudget heap)
       throws IOException {
-    int connectionsMax =
+    long connectionsMax =
         protocol == ListenException.Protocol.METRICS
             ? HttpLimits.METRICS_CONNECTIONS_MAX
             : HttpLimits.CONNECTIONS_MAX;
@@ -141,10 +160,15 @@ public final class HttpServer implements AutoCloseable {
                     new AccessGuard(address, security),
                     security.tls(),
                     connections,
-                    ConnectionSlots.withFairShares(connectionsMax),
+                    ConnectionSlots.withFairShares(
+                        heap.open(
+                            HeapShare.HTTP_CONNECTIONS,
+                            connectionsMax * HttpLimits.CONNECTION_BYTES),
+                        HttpLimits.CONNECTION_BYTES),
                     faults,
                     readDeadline,
-                    idle));
+                    idle,
+                    heap));
     try {
       return new HttpServer(
           protocol, loop, connections, bootstrap, bind(protocol, bootstrap, address));
@@ -210,8 +234,7 @@ public final class HttpServer implements AutoCloseable {
     private final Optional<PemTls> tls;
     private final ChannelGroup connections;
     private final ConnectionSlots slots;
-    private final FairBudget<InetAddress> requests =
-        new FairBudget<>(HttpLimits.REQUESTS_BYTES_MAX);
+    private final FairBudget<InetAddress> requests;
     private final ResponseBudget responses;
     private final AtomicInteger streams = new AtomicInteger();
     private final Faults faults;
@@ -226,14 +249,18 @@ public final class HttpServer implements AutoCloseable {
         ConnectionSlots slots,
         Faults faults,
         Duration readDeadline,
-        Duration idle) {
+        Duration idle,
+        HeapBudget heap) {
       this.handler = handler;
       this.guard = guard;
       this.tls = tls;
       this.slots = slots;
       this.connections = connections;
       this.faults = faults;
-      this.responses = new ResponseBudget(HttpLimits.RESPONSES_BYTES_MAX, System::nanoTime, faults);
+      this.requests =
+          new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
+      this.responses =
+          new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
       this.readDeadline = readDeadline;
       this.idle = idle;
     }

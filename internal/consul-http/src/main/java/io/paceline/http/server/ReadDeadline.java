@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Closes a connection that takes too long to send a request, or that is idle too long between two.
  * While it waits for either, its slot may go to a new connection. Sits before the codec, where it
- * sees bytes. Used on the connection's event loop only.
+ * sees bytes. Used on the connection's event loop only, except that metrics ask whether it is idle.
  */
 final class ReadDeadline extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
@@ -26,8 +26,8 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
 
   private boolean insideRequest;
   private boolean rejected;
-  private long armedNanos;
-  private @Nullable Future<?> deadline;
+  private volatile long armedNanos;
+  private volatile @Nullable Future<?> deadline;
 
   ReadDeadline(Channel channel, Duration request, Duration idle, Faults faults) {
     this.channel = channel;

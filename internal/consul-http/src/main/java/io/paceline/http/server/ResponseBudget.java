@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapAccount;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.IdentityHashMap;
@@ -46,8 +47,8 @@ final class ResponseBudget {
 
   private @Nullable Object beyondBudget;
 
-  ResponseBudget(long bytesMax, LongSupplier nanoTime, Faults faults) {
-    this.budget = new FairBudget<>(bytesMax);
+  ResponseBudget(HeapAccount heap, LongSupplier nanoTime, Faults faults) {
+    this.budget = new FairBudget<>(heap);
     this.nanoTime = nanoTime;
     this.faults = faults;
   }

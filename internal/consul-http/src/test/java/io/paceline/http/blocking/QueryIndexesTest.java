@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ class QueryIndexesTest {
   /** More reads than are remembered. */
   private static final int MANY = 30_000;
 
-  private final QueryIndexes indexes = new QueryIndexes();
+  private final QueryIndexes indexes = new QueryIndexes(new HeapBudget());
 
   @Test
   @Promise("L8")

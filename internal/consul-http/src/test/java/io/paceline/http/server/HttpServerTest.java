@@ -12,6 +12,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;
@@ -50,7 +51,8 @@ class HttpServerTest {
   private HttpServer start(Duration readDeadline, Duration idle) {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
-      return HttpServer.start(any, this::answer, HttpSecurity.NONE, faults, readDeadline, idle);
+      return HttpServer.start(
+          any, this::answer, HttpSecurity.NONE, faults, readDeadline, idle, new HeapBudget());
     } catch (IOException e) {
       throw new AssertionError(e);
     }
@@ -115,7 +117,7 @@ class HttpServerTest {
   @Promise("L7")
   void request_is_rejected_by_its_headers_before_its_body_is_there() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
     String head = "PUT /x?token=guess HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n";
     assertThat(exchange(head + "unf")).startsWith("HTTP/1.1 403 ");
     assertThat(exchange(head.replace("9", "2000000"))).startsWith("HTTP/1.1 403 ");
@@ -149,7 +151,8 @@ class HttpServerTest {
           answered.incrementAndGet();
           return CompletableFuture.completedStage(HttpReply.json(Bytes.wrap(large)));
         };
-    try (HttpServer generous = HttpServer.start(LOOPBACK, handler, HttpSecurity.NONE, faults);
+    try (HttpServer generous =
+            HttpServer.start(LOOPBACK, handler, HttpSecurity.NONE, faults, new HeapBudget());
         Socket client = connect(generous)) {
       client.getOutputStream().write(GET.repeat(requests).getBytes(StandardCharsets.UTF_8));
       client.getInputStream().skipNBytes(large.length);
@@ -163,7 +166,7 @@ class HttpServerTest {
   @Promise("T3")
   void token_is_required_and_permits_any_host_name() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
     assertThat(exchange(GET_AND_CLOSE))
         .startsWith("HTTP/1.1 403 ")
         .endsWith("lacks the right read");
@@ -185,7 +188,9 @@ class HttpServerTest {
   void rights_without_a_token_need_the_host_of_the_agent_and_allow_no_body_to_a_reader()
       throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.parse("read")), faults);
+    server =
+        HttpServer.start(
+            LOOPBACK, routes(), withToken(Rights.parse("read")), faults, new HeapBudget());
     assertThat(exchange(with("X-Consul-Token: of-consul"))).startsWith("HTTP/1.1 200 ");
     assertThat(exchange(GET_AND_CLOSE.replace("localhost", "evil.example")))
         .startsWith("HTTP/1.1 403 ");
@@ -196,7 +201,7 @@ class HttpServerTest {
   @Promise("C3")
   void only_a_token_of_consul_is_forwarded_and_it_may_have_rights_too() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
     String ours = "X-Consul-Token: " + SECRET + "\r\nAuthorization: Bearer ";
     assertThat(exchange(with(ours + "of-consul"))).endsWith("token a forwards of-consul");
     assertThat(exchange(with(ours + HttpTokens.newSecret()))).endsWith("token a forwards nothing");
@@ -302,7 +307,9 @@ class HttpServerTest {
   @Test
   void address_in_use_is_reported() {
     assertThatThrownBy(
-            () -> HttpServer.start(server.address(), this::answer, HttpSecurity.NONE, faults))
+            () ->
+                HttpServer.start(
+                    server.address(), this::answer, HttpSecurity.NONE, faults, new HeapBudget()))
         .isInstanceOf(BindException.class)
         .hasMessageContaining("HTTP")
         .hasMessageContaining(":" + server.address().getPort());
@@ -320,7 +327,8 @@ class HttpServerTest {
               return due;
             },
             HttpSecurity.NONE,
-            faults);
+            faults,
+            new HeapBudget());
     try (Socket client = connect(draining)) {
       client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
       asked.orTimeout(READ_MILLIS_MAX, TimeUnit.MILLISECONDS).join();

@@ -9,6 +9,7 @@ import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
+import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Promise;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -39,7 +40,8 @@ class HttpStreamTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             call -> CompletableFuture.completedStage(HttpReply.following("text/plain", stream)),
             HttpSecurity.NONE.withTokens(secret -> tokens.identify(secret)),
-            new Faults(HttpServer.class));
+            new Faults(HttpServer.class),
+            new HeapBudget());
   }
 
   @AfterEach

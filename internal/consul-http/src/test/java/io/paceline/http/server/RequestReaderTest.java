@@ -15,6 +15,8 @@ import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.server.RequestReader.Received;
 import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +30,8 @@ class RequestReaderTest {
 
   private static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-  private final FairBudget<InetAddress> bodies = new FairBudget<>(2 * BUDGET);
+  private final FairBudget<InetAddress> bodies =
+      new FairBudget<>(new HeapBudget().open(HeapShare.HTTP_REQUESTS, 2 * BUDGET));
   private final RequestReader first = reader();
   private final RequestReader second = reader();
 

@@ -12,6 +12,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
+import io.paceline.memory.HeapBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -27,7 +29,9 @@ class ResponseBudgetTest {
 
   private final Faults faults = new Faults(HttpServer.class);
   private long nowNanos;
-  private final ResponseBudget budget = new ResponseBudget(2 * ROOM, () -> nowNanos, faults);
+  private final ResponseBudget budget =
+      new ResponseBudget(
+          new HeapBudget().open(HeapShare.HTTP_RESPONSES, 2 * ROOM), () -> nowNanos, faults);
 
   /** A connection whose socket takes a message only when the client reads one. */
   private final class Client extends EmbeddedChannel {

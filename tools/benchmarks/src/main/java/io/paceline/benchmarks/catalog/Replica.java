@@ -11,6 +11,7 @@ import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.memory.HeapBudget;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,12 @@ final class Replica implements CatalogOutbox {
     self = new CatalogPeer(node.name(), address, node, CatalogProtocol.VERSION, Suspicion.NONE);
     catalog =
         new CatalogProtocol(
-            node.name(), ReplicationConfig.DEFAULT, timers, new SplittableRandom(index), this);
+            node.name(),
+            ReplicationConfig.DEFAULT,
+            timers,
+            new SplittableRandom(index),
+            this,
+            new HeapBudget());
     catalog.start(0, 0, index);
     catalog.onMemberUp(0, self);
   }

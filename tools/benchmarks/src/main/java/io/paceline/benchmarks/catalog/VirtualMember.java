@@ -12,6 +12,7 @@ import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.memory.HeapBudget;
 import java.util.SplittableRandom;
 
 /** One catalog on the network of {@link VirtualMembers}. */
@@ -41,7 +42,12 @@ final class VirtualMember implements CatalogOutbox {
 
   private CatalogProtocol blank() {
     return new CatalogProtocol(
-        name, ReplicationConfig.DEFAULT, timers, new SplittableRandom(bootId), this);
+        name,
+        ReplicationConfig.DEFAULT,
+        timers,
+        new SplittableRandom(bootId),
+        this,
+        new HeapBudget());
   }
 
   void start(long nowNanos) {

@@ -10,6 +10,7 @@ import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.memory.HeapBudget;
 import io.paceline.simulator.scale.SampleFleet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -66,7 +67,12 @@ final class StandInCatalog {
     DeadlineQueue timers = new DeadlineQueue();
     CatalogProtocol catalog =
         new CatalogProtocol(
-            local.name(), ReplicationConfig.DEFAULT, timers, new SplittableRandom(1), sender);
+            local.name(),
+            ReplicationConfig.DEFAULT,
+            timers,
+            new SplittableRandom(1),
+            sender,
+            new HeapBudget());
     catalog.start(0, 0, 1);
     instances.forEach(instance -> catalog.register(0, instance));
     catalog.onMemberUp(0, peer);

@@ -14,6 +14,7 @@ import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.memory.HeapBudget;
 import io.paceline.simulator.SeededRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -71,7 +72,13 @@ final class WanMember implements WanOutbox {
       WanMemory memory = WanMemory.restore(stored, federation.simulation.now().toMillis(), random);
       engine =
           new WanEngine(
-              clockNanos.getAsLong(), config, new LanPool(local, all), memory, random, this);
+              clockNanos.getAsLong(),
+              config,
+              new LanPool(local, all),
+              memory,
+              random,
+              this,
+              new HeapBudget());
       Map<String, Boolean> imports = new LinkedHashMap<>();
       config.imports().forEach(service -> imports.put(service, true));
       input((started, now) -> started.onImports(now, imports));
