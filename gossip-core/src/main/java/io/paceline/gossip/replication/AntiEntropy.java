@@ -302,12 +302,12 @@ final class AntiEntropy {
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
     return theirs.isAheadOf(ours)
         && (log == null || !log.logId().isFarFrom(theirs.logId()))
-        && isAcceptable(nowNanos, theirs.owner());
+        && isAcceptable(nowNanos, theirs);
   }
 
   /** Whether the log would be accepted. The local log is never accepted from a peer. */
-  private boolean isAcceptable(long nowNanos, String owner) {
-    return peers.capable(owner) != null && !refused.isBackingOff(nowNanos, owner);
+  private boolean isAcceptable(long nowNanos, LogState theirs) {
+    return peers.capable(theirs.owner()) != null && !refused.isBackingOff(nowNanos, theirs);
   }
 
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {

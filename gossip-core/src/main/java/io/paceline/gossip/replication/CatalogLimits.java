@@ -64,6 +64,9 @@ final class CatalogLimits {
   /** The back-off before a log that exceeds its limit is requested again. */
   static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** The same if it is unchanged and has no more room. Then only a forged copy can be to blame. */
+  static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   /** Rejected logs whose owners are told so with each digest. */
   static final int REFUSALS_PER_DIGEST = 16;
 

@@ -109,7 +109,7 @@ public final class CatalogProtocol {
     view = new CatalogView(peers);
     refusedMembers = new RefusedMembers(view, timers);
     replicas = new Replicas(config, peers, view, counters, heap);
-    refused = new RefusedLogs(view, outbox);
+    refused = new RefusedLogs(replicas, view, outbox);
     local = new LocalLog(config, localName, heap);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, refused, transmitter);

@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.validation.Names;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,23 @@ final class RefusedLogs {
   private record Refusal(
       LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
+  /**
+   * A whole log that did not fit. Its bad news has been applied, so the same log is of no use until
+   * there is more room.
+   *
+   * @param availableBytes the room with which it was tried
+   */
+  private record Attempt(LogState state, long availableBytes, long expiresAtNanos) {
+    boolean covers(long nowNanos, LogState other) {
+      return expiresAtNanos - nowNanos > 0
+          && state.logId().equals(other.logId())
+          && !other.isAheadOf(state);
+    }
+  }
+
+  /** By owner; only for those with a refusal. */
+  private final Map<String, Attempt> attempts = new HashMap<>(); // looked up only
+
   /** Only members that are up, in the order of their next report. */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
 
@@ -41,10 +59,12 @@ final class RefusedLogs {
   /** The number of services in all refusals. */
   private int services;
 
+  private final Replicas replicas;
   private final CatalogView view;
   private final CatalogOutbox outbox;
 
-  RefusedLogs(CatalogView view, CatalogOutbox outbox) {
+  RefusedLogs(Replicas replicas, CatalogView view, CatalogOutbox outbox) {
+    this.replicas = replicas;
     this.view = view;
     this.outbox = outbox;
   }
@@ -61,6 +81,10 @@ final class RefusedLogs {
             before != null ? before.freshness : Cause.LIMIT.partial(nowNanos, REASON),
             before != null ? before.services : new TreeSet<>(Names.ORDER));
     byOwner.put(name, refusal);
+    if (block.whole()) {
+      long expiresAtNanos = nowNanos + CatalogLimits.FUTILE_REFUSAL_NANOS;
+      attempts.put(name, new Attempt(state, replicas.availableBytes(), expiresAtNanos));
+    }
     if (!unnamed.contains(name)) {
       int known = services;
       boolean named = changedInstances(block, held).allMatch(each -> remember(refusal, each));
@@ -127,6 +151,7 @@ final class RefusedLogs {
 
   /** Nothing is missing of this member any more: it has caught up, is down, or has no catalog. */
   void forget(String owner) {
+    attempts.remove(owner);
     Refusal refusal = byOwner.remove(owner);
     if (refusal != null) {
       services -= refusal.services.size();
@@ -163,9 +188,14 @@ final class RefusedLogs {
     return next.stream().map(Refusal::state).toList();
   }
 
-  /** Whether the log was rejected too recently to request it again. */
-  boolean isBackingOff(long nowNanos, String owner) {
-    Refusal refusal = byOwner.get(owner);
-    return refusal != null && refusal.retryAtNanos - nowNanos > 0;
+  /** Whether the log was rejected too recently to request it again, or would be rejected again. */
+  boolean isBackingOff(long nowNanos, LogState offered) {
+    Refusal refusal = byOwner.get(offered.owner());
+    Attempt attempt = attempts.get(offered.owner());
+    boolean isFutile =
+        attempt != null
+            && attempt.covers(nowNanos, offered)
+            && replicas.availableBytes() <= attempt.availableBytes;
+    return isFutile || (refusal != null && refusal.retryAtNanos - nowNanos > 0);
   }
 }

@@ -189,6 +189,9 @@ class CatalogBoundsTest {
     registerBig(node("n1"), 10);
     cluster.runFor(SETTLED);
     cluster.streamBytesMax = THREE;
+    node("n1").register("web", "w1"); // an unchanged log is not requested at all
+    cluster.runFor(SETTLED);
+
     long before = node("n1").streamsSent;
 
     cluster.runFor(Duration.ofMinutes(2));
@@ -438,6 +441,39 @@ class CatalogBoundsTest {
 
     assertThat(acks).isCompletedWithValue(Acknowledgements.of(1, List.of()));
     assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
+  }
+
+  @Test
+  void a_rejected_log_is_fetched_again_when_it_has_changed_and_otherwise_rarely() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
+    Node full = fullPeerOf(owner);
+    cluster.runFor(Duration.ofMinutes(1));
+    long before = refused(full);
+    cluster.runFor(Duration.ofMinutes(15));
+    assertThat(refused(full) - before).isOne();
+
+    cluster.loss = 1;
+    owner.register(checked("web", HealthStatus.CRITICAL, "x".repeat(500)));
+    cluster.runFor(Duration.ofSeconds(1));
+    cluster.loss = 0;
+    cluster.runFor(SETTLED);
+    assertThat(full.catalog.snapshot().service("web").entries()).isEmpty();
+  }
+
+  @Test
+  void a_rejected_log_is_fetched_when_another_owner_is_down() {
+    cluster.startMany(2);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, HEAP_FOR_THREE));
+    cluster.announce(small);
+    registerBig(node("n1"), 3);
+    cluster.runFor(SETTLED);
+    registerBig(node("n2"), 3);
+    cluster.runFor(Duration.ofMinutes(2));
+    assertThat(small.catalog.rejectedFreshness().isStale()).isTrue();
+
+    small.catalog.onMemberDown(cluster.now(), "n1");
+    cluster.runFor(SETTLED);
+    assertThat(small.catalog.rejectedFreshness().isCurrent()).isTrue();
   }
 
   @Test
