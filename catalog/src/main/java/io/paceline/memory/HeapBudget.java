@@ -52,6 +52,11 @@ public final class HeapBudget {
     return new HeapAccount(this, share, bytesMax);
   }
 
+  /** Returns the part of the heap that is not charged to any share. */
+  public synchronized long unchargedBytes() {
+    return heapBytes - Arrays.stream(usedBytes).sum();
+  }
+
   /**
    * Returns the state of each share. Call it on the thread of the gossip engine, which owns what
    * some accounts {@linkplain HeapAccount#utilization measure}.

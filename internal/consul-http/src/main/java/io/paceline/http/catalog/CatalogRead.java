@@ -20,6 +20,7 @@ import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.validation.Names;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -298,7 +299,35 @@ public final class CatalogRead {
     if (!freshness.isCurrent()) {
       headers.put(BlockingQueries.STALE_HEADER, "true");
     }
-    return HttpReply.json(call, body).withHeaders(headers);
+    // A body takes twice its size while it is built, and an earlier one may still be unsent.
+    long bytesMax = agent.services().heap().unchargedBytes() / 4;
+    return HttpReply.json(call, body, bytesMax).withHeaders(headers);
+  }
+
+  /** Returns a body that converts each instance only while it is written, to save memory. */
+  public static List<?> converted(List<ServiceEntry> entries, Function<ServiceEntry, ?> toJson) {
+    return new ConvertedList(entries, toJson);
+  }
+
+  /** Not anonymous, because Gson would write that as null. */
+  private static final class ConvertedList extends AbstractList<Object> {
+    private final List<ServiceEntry> entries;
+    private final Function<ServiceEntry, ?> toJson;
+
+    ConvertedList(List<ServiceEntry> entries, Function<ServiceEntry, ?> toJson) {
+      this.entries = entries;
+      this.toJson = toJson;
+    }
+
+    @Override
+    public Object get(int index) {
+      return toJson.apply(entries.get(index));
+    }
+
+    @Override
+    public int size() {
+      return entries.size();
+    }
   }
 
   /** Incomplete data has no age, so it exceeds any limit. As in Consul, 0 means no limit. */

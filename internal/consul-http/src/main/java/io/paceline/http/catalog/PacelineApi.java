@@ -53,7 +53,7 @@ public final class PacelineApi {
   }
 
   private static List<?> json(CatalogRead read, List<ServiceEntry> entries) {
-    return entries.stream().map(entry -> InstanceJson.of(entry, read.isRemote())).toList();
+    return CatalogRead.converted(entries, entry -> InstanceJson.of(entry, read.isRemote()));
   }
 
   /**

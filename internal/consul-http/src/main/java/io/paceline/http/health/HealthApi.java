@@ -120,9 +120,8 @@ public final class HealthApi {
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     return read.reply(
-        read.everything().stream()
-            .map(entry -> HealthEntryJson.of(entry, shown.of(entry)))
-            .toList());
+        CatalogRead.converted(
+            read.everything(), entry -> HealthEntryJson.of(entry, shown.of(entry))));
   }
 
   /** The checks of a service, without those of the nodes that it runs on. */

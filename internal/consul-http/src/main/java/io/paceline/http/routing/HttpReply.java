@@ -68,8 +68,18 @@ public abstract class HttpReply {
    *     Name}
    */
   public static HttpReply json(HttpCall call, @Nullable Object value) {
-    return json(
-        Bytes.utf8(call.has("pretty") ? ConsulJson.writePretty(value) : ConsulJson.write(value)));
+    return json(call, value, BodyWriter.BYTES_MAX);
+  }
+
+  /**
+   * The same for a value whose JSON may not fit into memory.
+   *
+   * @throws HttpProblem with status 503, if the JSON exceeds the limit
+   */
+  public static HttpReply json(HttpCall call, @Nullable Object value, long bytesMax) {
+    BodyWriter writer = new BodyWriter(bytesMax);
+    ConsulJson.write(value, call.has("pretty"), writer);
+    return json(writer.body());
   }
 
   /** An empty success response. As in Consul, its content type is still JSON. */

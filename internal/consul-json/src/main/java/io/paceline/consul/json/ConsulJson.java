@@ -54,9 +54,9 @@ public final class ConsulJson {
     return COMPACT.toJson(value);
   }
 
-  /** The same, indented as Consul does for {@code ?pretty}. */
-  public static String writePretty(@Nullable Object value) {
-    return PRETTY.toJson(value);
+  /** Writes JSON piece by piece, either compact or indented as Consul does for {@code ?pretty}. */
+  public static void write(@Nullable Object value, boolean pretty, Appendable out) {
+    (pretty ? PRETTY : COMPACT).toJson(value, out);
   }
 
   /**
