@@ -12,48 +12,65 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /** Measures a real agent with the instances of 1,000 nodes. */
 final class CatalogMemory {
-  private static final int OWNERS = 1_000;
-  private static final String IP = "127.127.0.1";
+  static final int OWNERS = 1_000;
+  static final String IP = "127.127.0.1";
+  private static final long LIMIT_BYTES = 256 << 20;
+  private static final int DNS_PORT = 18_600;
   private static final int GOSSIP_PORT = 17_946;
-  private static final int HTTP_PORT = 18_500;
-  private static final Duration POLL = Duration.ofMillis(200);
+  static final int HTTP_PORT = 18_500;
+  static final Duration POLL = Duration.ofMillis(200);
   private static final Duration SETTLE = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /**
    * What an agent has needed from its start until it was ready, and its memory after some reads.
    */
-  record Joined(Duration time, Duration cpu, long peakBytes, long heapBytes, long chargedBytes) {}
+  record Joined(
+      Duration time,
+      Duration cpu,
+      long peakBytes,
+      long heapBytes,
+      long chargedBytes,
+      long utilizationPercent) {}
 
   private CatalogMemory() {}
 
-  /** Lets an agent join, with the launcher's options and the heap that it gets in the chart. */
+  /** Lets an agent join, with the launcher's options and the chart's limit of memory. */
   static Joined ofAgent(int instances) throws IOException, WireFormatException {
     InetSocketAddress address = new InetSocketAddress(IP, GOSSIP_PORT);
-    try (StandIns standIns = new StandIns(OWNERS + 1, address)) {
+    try (StandIns standIns = new StandIns(OWNERS + 1, address);
+        MemoryCgroup cgroup = new MemoryCgroup(LIMIT_BYTES)) {
       StandInCatalog.attach(standIns, instances / OWNERS, "agent", PeerAddress.of(address));
       long start = System.nanoTime();
       Process agent =
           start(
-              "java",
-              "@deploy/launcher/jvm.options",
-              "-XX:MaxRAM=256m",
-              "-jar",
-              "sidecar/target/paceline.jar",
-              "agent",
-              "--node=agent",
-              "--bind=" + IP + ":" + GOSSIP_PORT,
-              "--http=" + IP + ":" + HTTP_PORT,
-              "--dns=" + IP + ":0",
-              "--join=" + standIns.seed());
+              cgroup.enclose(
+                  "java",
+                  "@deploy/launcher/jvm.options",
+                  "-jar",
+                  "sidecar/target/paceline.jar",
+                  "agent",
+                  "--node=agent",
+                  "--bind=" + IP + ":" + GOSSIP_PORT,
+                  "--http=" + IP + ":" + HTTP_PORT,
+                  "--dns=" + IP + ":" + DNS_PORT,
+                  "--join=" + standIns.seed()));
       try {
         read("/readyz", standIns);
         Duration time = Duration.ofNanos(System.nanoTime() - start);
@@ -61,15 +78,41 @@ final class CatalogMemory {
         standIns.serveUntil(System.nanoTime() + SETTLE.toNanos());
         long heapBytes = OneAmongMany.heapBytes(agent, standIns);
         requireAll(instances, read("/v1/catalog/services", standIns));
+        CompletableFuture<Void> reads = CompletableFuture.runAsync(() -> readCatalog(instances));
+        while (!reads.isDone()) {
+          standIns.serveUntil(System.nanoTime() + POLL.toNanos());
+        }
+        reads.join();
         String metrics = read("/metrics", standIns);
         if (number(metrics, "paceline_catalog_freshness.*\"current\".*") != 1) {
           throw new IllegalStateException("the agent's catalog is not current");
         }
-        long charged = number(metrics, "paceline_catalog_memory_bytes.*\"used\".*");
-        return new Joined(time, cpu, peakBytes(agent), heapBytes, charged);
+        long charged = number(metrics, "paceline_heap_share_bytes.*\"replicas\".*");
+        long percent = number(metrics, "paceline_heap_share_utilization.*\"replicas\".*");
+        return new Joined(time, cpu, peakBytes(agent), heapBytes, charged, percent);
       } finally {
         agent.destroyForcibly().onExit().join();
       }
+    }
+  }
+
+  /** Reads every tenth service by HTTP and DNS, and then the whole catalog. */
+  private static void readCatalog(int instances) {
+    SimpleResolver dns = new SimpleResolver(new InetSocketAddress(IP, DNS_PORT));
+    for (int i = 0; i < instances / 10; i += 10) {
+      String service = "service-" + i;
+      String json = send(request("/v1/health/service/" + service)).join().orElse("[]");
+      Name name = Name.fromConstantString(service + ".service.consul.");
+      Message query = Message.newQuery(Record.newRecord(name, Type.A, DClass.IN));
+      Message response = dns.sendAsync(query).toCompletableFuture().join();
+      if (JsonParser.parseString(json).getAsJsonArray().size() != 10
+          || response.getSection(Section.ANSWER).isEmpty()) {
+        throw new IllegalStateException(service + " lacks instances");
+      }
+    }
+    // The agent may reject these as too large, but must survive them.
+    for (String path : List.of("health/state/any", "paceline/health", "paceline/services")) {
+      send(request("/v1/" + path)).join();
     }
   }
 
@@ -97,19 +140,19 @@ final class CatalogMemory {
     }
   }
 
-  private static void requirePatience(long startNanos, String what) throws IOException {
+  static void requirePatience(long startNanos, String what) throws IOException {
     if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
       throw new IOException(what + " did not succeed within " + PATIENCE);
     }
   }
 
-  private static HttpRequest.Builder request(String path) {
+  static HttpRequest.Builder request(String path) {
     return HttpRequest.newBuilder(URI.create("http://" + IP + ":" + HTTP_PORT + path))
         .timeout(PATIENCE);
   }
 
   /** The body is absent unless the status is 200. */
-  private static CompletableFuture<Optional<String>> send(HttpRequest.Builder request) {
+  static CompletableFuture<Optional<String>> send(HttpRequest.Builder request) {
     return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
         .handle(
             (response, failure) ->
@@ -118,7 +161,7 @@ final class CatalogMemory {
                     .map(HttpResponse::body));
   }
 
-  private static Process start(String... command) throws IOException {
+  static Process start(List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -128,7 +171,7 @@ final class CatalogMemory {
     return process;
   }
 
-  private static long peakBytes(Process process) throws IOException {
+  static long peakBytes(Process process) throws IOException {
     return 1024 * number(Files.readString(Path.of("/proc/" + process.pid() + "/status")), "VmHWM:");
   }
 

@@ -3,9 +3,12 @@ package io.paceline.benchmarks.scale;
 import static io.paceline.simulator.report.MarkdownTable.number;
 
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.simulator.report.LineChart;
 import io.paceline.simulator.scale.FleetRun;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** Prints the figures of docs/explanation/scale.md. See {@code tools/benchmarks/scale/fleet}. */
 public final class FleetReport {
@@ -25,6 +28,7 @@ public final class FleetReport {
       String result =
           switch (part.substring(0, part.indexOf('='))) {
             case "memory" -> memory(size);
+            case "chart" -> chart(size);
             case "rollout" -> text(new FleetRun(SEED, size).rollout(1));
             case "sockets" -> text(SocketRollout.run(size));
             case "drain" ->
@@ -45,13 +49,43 @@ public final class FleetReport {
     if (instances % 5_000 != 0) {
       throw new IllegalArgumentException("memory needs a multiple of 5000, got " + instances);
     }
-    CatalogMemory.Joined agent = CatalogMemory.ofAgent(instances);
-    return "ready after %s s and %s s of CPU time; heap %s MiB, charged %s MiB, peak %s MiB"
+    return text(CatalogMemory.ofAgent(instances));
+  }
+
+  /** Measures an agent and a Consul server at three sizes, and draws the chart of the page. */
+  private static String chart(int instances)
+      throws IOException, InterruptedException, WireFormatException {
+    if (instances % 10_000 != 0) {
+      throw new IllegalArgumentException("chart needs a multiple of 10000, got " + instances);
+    }
+    List<Integer> sizes = List.of(instances / 10, instances / 2, instances);
+    List<Long> consul = ConsulMemory.peakBytes(sizes);
+    LineChart chart =
+        new LineChart(
+            "Memory for the same catalog",
+            LineChart.Axis.linear("Instances"),
+            LineChart.Axis.linear("Peak of resident memory, MiB"));
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < sizes.size(); i++) {
+      int size = sizes.get(i);
+      CatalogMemory.Joined agent = CatalogMemory.ofAgent(size);
+      chart.add("Paceline agent", size, agent.peakBytes() / MIB);
+      chart.add("Consul server", size, consul.get(i) / MIB);
+      lines.append(
+          "%n  %d: %s; Consul %s MiB".formatted(size, text(agent), number(consul.get(i) / MIB, 0)));
+    }
+    chart.write(Path.of("docs/images/catalog-memory.svg"));
+    return lines.toString();
+  }
+
+  private static String text(CatalogMemory.Joined agent) {
+    return "ready after %s s and %s s of CPU time; heap %s MiB, charged %s MiB (%d %%), peak %s MiB"
         .formatted(
             seconds(agent.time()),
             seconds(agent.cpu()),
             number(agent.heapBytes() / MIB, 1),
             number(agent.chargedBytes() / MIB, 1),
+            agent.utilizationPercent(),
             number(agent.peakBytes() / MIB, 0));
   }
 
