@@ -1,5 +1,6 @@
 package io.paceline.gossip.replication;
 
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
@@ -38,6 +39,9 @@ final class CatchUp {
   /** A peer that has just started, or is about to find its cluster, vouches within this time. */
   private static final long DOUBT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+  /** A suspicion that no other member confirms can last much longer than this wait. */
+  private static final long SUSPECT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   /** A peer's response, with the logs in which it is still ahead. */
   private record Target(String peer, Completeness completeness, List<LogState> missing) {}
 
@@ -59,6 +63,9 @@ final class CatchUp {
 
   /** When this node first had all logs of a peer that does not vouch for its catalog. */
   private @Nullable Long caughtUpSinceNanos;
+
+  /** Since when all peers that have yet to respond are suspect. */
+  private @Nullable Long onlySuspectsSinceNanos;
 
   private @Nullable Timer retry;
 
@@ -204,12 +211,26 @@ final class CatchUp {
 
   private void ask(long nowNanos) {
     retry = null;
+    if (!isWaitingOnlyForSuspects()) {
+      onlySuspectsSinceNanos = null;
+    } else if (onlySuspectsSinceNanos == null) {
+      onlySuspectsSinceNanos = nowNanos;
+    } else if (nowNanos - onlySuspectsSinceNanos >= SUSPECT_WAIT_NANOS) {
+      end(); // as it would if they were declared dead
+      return;
+    }
     CatalogPeer peer =
         peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
     if (peer != null) {
       antiEntropy.compareWith(peer, true);
       askAt(nowNanos + backoff.nextNanos());
     }
+  }
+
+  private boolean isWaitingOnlyForSuspects() {
+    return knowsMembers
+        && peers.allCapable().stream()
+            .allMatch(peer -> peer.suspicion() != Suspicion.NONE || matched.contains(peer.name()));
   }
 
   private void askAt(long atNanos) {
@@ -231,6 +252,7 @@ final class CatchUp {
     target = null;
     firstResponseNanos = null;
     caughtUpSinceNanos = null;
+    onlySuspectsSinceNanos = null;
     cancelRetry();
   }
 }

@@ -394,6 +394,21 @@ class CatalogBoundsTest {
     assertThat(joiner.catalog.isCatchingUp()).isFalse();
   }
 
+  @Test
+  void catching_up_waits_for_a_silent_peer_until_it_has_been_suspect_for_15_s() {
+    cluster.startMany(2);
+    CatalogProtocol catalog = node("n1").catalog;
+    cluster.kill(node("n2"));
+    catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofMinutes(1));
+
+    cluster.notifyUp(node("n1"), node("n2"), /* suspect= */ true);
+    cluster.runFor(Duration.ofSeconds(14));
+    assertThat(catalog.isCatchingUp()).isTrue();
+    cluster.runFor(Duration.ofSeconds(3));
+    assertThat(catalog.isCatchingUp()).isFalse();
+  }
+
   /** Returns a peer that shows the owner's service web, and has no room for its further changes. */
   private Node fullPeerOf(Node owner) {
     Node full = cluster.start("full", 0, true, limited(ENOUGH, 16 << 20, HEAP_FOR_THREE));
