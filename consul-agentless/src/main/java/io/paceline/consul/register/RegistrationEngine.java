@@ -144,6 +144,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private boolean hasUpdates;
 
   private Stage stage = Stage.UNWANTED;
+  private long startedAt;
   private long incarnation;
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
@@ -177,6 +178,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void start() {
+    startedAt = servers.nanoTime();
     write.dueIn(spread(START_SPREAD_MAX_NANOS));
     scheduleRound();
   }
@@ -429,21 +431,22 @@ public final class RegistrationEngine implements AutoCloseable {
   /**
    * Removes the services of a claimed node that are no longer wanted. On a dead node, they must be
    * removed before it becomes alive again. If the node has stayed alive through a restart, their
-   * applications get a short time to register them again.
+   * applications get a short time from that restart to register them again.
    */
   private Pending<Done> dropLeftovers(Set<String> found) {
     List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
     if (leftovers.isEmpty()) {
       return Pending.done();
     }
+    long graceNanos = startedAt + LEFTOVER_NANOS - servers.nanoTime();
     Pending<Boolean> stayedAlive =
         node.isPassing()
             ? session.find().map(Optional::isPresent)
             : Pending.of(node.isManagedByServers());
     return stayedAlive.then(
         alive ->
-            alive
-                ? Pending.done().thenRun(() -> verify.dueIn(LEFTOVER_NANOS))
+            alive && graceNanos > 0
+                ? Pending.done().thenRun(() -> verify.dueIn(graceNanos))
                 : content.remove(leftovers));
   }
 

@@ -539,6 +539,19 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  void a_late_claim_does_not_extend_the_time_to_register_again() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    want(service("a"));
+    run(Duration.ofNanos(1));
+    pauseFor(Duration.ofSeconds(11));
+    driver.setPaused(false);
+    run(Duration.ofSeconds(3));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
   void service_of_an_earlier_run_has_10_s_to_register_again() {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
