@@ -172,17 +172,18 @@ final class Dialer {
   /** Prepares a socket, and handles its errors until the connection is in use. */
   private static final class Setup extends ChannelInboundHandlerAdapter {
     /**
-     * Keepalive probes start after 10 s and fail after another 15 s. A blocking query is silent for
-     * minutes, so a dead host would otherwise go unnoticed that long. A platform that lacks one of
-     * the options ignores it.
+     * Keepalive probes start after 10 s and fail after another 5 s. A blocking query is silent for
+     * minutes. If only its connection is dead, as after a change of this host's address, nothing
+     * else reveals that, and its result counts as current meanwhile. So the sum must stay below the
+     * 20 s in which a dead instance is removed. A platform that lacks an option ignores it.
      */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       var options = context.channel().config();
       options.setOption(ChannelOption.SO_KEEPALIVE, true);
       options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), 10);
-      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), 5);
-      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), 3);
+      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), 1);
+      options.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), 5);
     }
 
     @Override
