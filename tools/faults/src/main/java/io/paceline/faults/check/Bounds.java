@@ -29,6 +29,9 @@ public final class Bounds {
   /** Until the members that read Consul have a new instance that one of them has written there. */
   static final long CONSUL_WRITE_MILLIS = 5_000;
 
+  /** Until Consul has ended the session of a dead member, and its readers know that. */
+  static final long SESSION_END_MILLIS = 60_000;
+
   /** Until a member has noticed that its host has a new address. */
   static final long NEW_ADDRESS_MILLIS = 10_000;
 

@@ -119,7 +119,10 @@ final class NoDeadInstance implements Guarantee {
       for (Outage outage : truth.outages(instance.owner())) {
         if (outage.kind() == Outage.Kind.DOWN) {
           boolean isAnnounced = truth.restartAround(outage).isPresent();
-          Notice notice = Notice.after(isAnnounced ? Bounds.RESTART_GRACE_MILLIS : 0);
+          long graceMillis = isAnnounced ? Bounds.RESTART_GRACE_MILLIS : 0;
+          long sessionMillis =
+              needsSessionEnd(outage) ? Bounds.SESSION_END_MILLIS - Bounds.SPREAD_MILLIS : 0;
+          Notice notice = Notice.after(Math.max(graceMillis, sessionMillis));
           spans.add(ban(outage.atMillis(), notice, outage.untilMillis(), OWNER_ENDED));
         }
       }
@@ -130,6 +133,26 @@ final class NoDeadInstance implements Guarantee {
             .forEach(spans::add);
       }
       return spans;
+    }
+
+    /**
+     * A member that has lost most of its peers reports none of them to Consul. That concerns
+     * Consul's catalog, and those of its readers that were down and so have not seen the death.
+     */
+    private boolean needsSessionEnd(Outage death) {
+      String host = observer.host();
+      boolean reliesOnConsul =
+          host.equals(Outage.CONSUL)
+              || (truth.readsConsul(host) && coincides(death, host, Outage.Kind.DOWN));
+      return reliesOnConsul
+          && truth.peers(death.host()).stream()
+              .anyMatch(peer -> coincides(death, peer, Outage.Kind.OUTNUMBERED));
+    }
+
+    private boolean coincides(Outage death, String host, Outage.Kind kind) {
+      return truth.outages(host).stream()
+          .filter(one -> one.kind() == kind)
+          .anyMatch(one -> Math.abs(one.atMillis() - death.atMillis()) <= Bounds.DETECTION_MILLIS);
     }
 
     Span ofMove(Addressed next) {

@@ -1,5 +1,6 @@
 package io.paceline.faults.check;
 
+import io.paceline.faults.history.Fact.Configured;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
@@ -119,6 +120,18 @@ class NoDeadInstanceTest {
     history.answers(PEER, SHOWN, 41).answers(consul, SHOWN, 59, 60);
 
     assertThat(history.violations(guarantee)).containsExactly(41, 60);
+  }
+
+  @Test
+  void consul_waits_for_the_sessions_only_if_most_members_die_together() {
+    Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
+    history.add(new Configured(0, "owner", Configured.Part.READS_CONSUL));
+    history.outage(10, 200, "owner", Outage.Kind.DOWN);
+    history.answers(PEER, SHOWN, 30).answers(consul, SHOWN, 69, 70);
+    assertThat(history.violations(guarantee)).containsExactly(30, 69, 70);
+
+    history.outage(11, 200, "third", Outage.Kind.DOWN);
+    assertThat(history.violations(guarantee)).containsExactly(30, 70);
   }
 
   @Test
