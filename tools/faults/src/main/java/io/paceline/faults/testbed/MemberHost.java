@@ -19,11 +19,8 @@ public final class MemberHost {
     EMBEDDED
   }
 
-  /** 24 kB, so that a few hundred retained records exceed what the heap may grow by. */
-  private static final Map<String, String> BULKY_META = bulkyMeta();
-
   /** More instances of 24 kB than the largest member of the testbed accepts. */
-  private static final int BULK_MAX = 1_000;
+  private static final int BULK_MAX = 3_000;
 
   private final Role role;
   private final Machine machine;
@@ -38,10 +35,14 @@ public final class MemberHost {
     this.applications = applications;
   }
 
-  private static Map<String, String> bulkyMeta() {
+  /**
+   * Returns 24 kB, so that a few hundred retained records exceed what the heap may grow by. It
+   * differs for each ID, because a catalog stores equal texts once.
+   */
+  private static Map<String, String> bulkyMeta(String id) {
     Map<String, String> meta = new HashMap<>();
     for (int i = 0; i < 48; i++) {
-      meta.put("key" + i, "x".repeat(500));
+      meta.put("key" + i, (id + "/" + i + "x".repeat(500)).substring(0, 500));
     }
     return Map.copyOf(meta);
   }
@@ -65,7 +66,7 @@ public final class MemberHost {
   /** Registers a name that never recurs, asks each API for it, and deregisters it. */
   public void useNameOnce() throws IOException {
     String name = "preview-" + machine.name() + "-" + ++namesUsed;
-    Deployment preview = new Deployment(name, 80).withMeta(BULKY_META);
+    Deployment preview = new Deployment(name, 80).withMeta(bulkyMeta(name));
     Retry.untilDone(name + " is registered", () -> daemon.register(preview));
     Retry.untilDone(name + " is answered", () -> daemon.touch(name));
     Retry.untilDone(name + " is answered by DNS", () -> new LocalDns(machine).find(name));
@@ -98,7 +99,8 @@ public final class MemberHost {
   private List<Deployment> fill() throws IOException {
     List<Deployment> bulk = new ArrayList<>();
     while (bulk.size() < BULK_MAX) {
-      Deployment next = new Deployment("bulk", bulk.size() + 1).withMeta(BULKY_META);
+      Deployment next =
+          new Deployment("bulk", bulk.size() + 1).withMeta(bulkyMeta("bulk" + bulk.size()));
       bulk.add(next);
       try {
         daemon.register(next);

@@ -38,7 +38,7 @@ public final class Testbed implements AutoCloseable {
   private static final int CONSUL_SERVERS = 3;
 
   /** With this heap, an agent accepts more services than its peers have room for. */
-  private static final int LARGE_HEAP_MIB = 384;
+  private static final int LARGE_HEAP_MIB = 896;
 
   private static final String EXTERNAL_SERVICE = "legacy";
 

@@ -1,6 +1,5 @@
 package io.paceline.faults.check;
 
-import io.paceline.faults.history.Fact.Configured;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
@@ -13,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
