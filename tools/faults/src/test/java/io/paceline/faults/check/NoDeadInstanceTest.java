@@ -12,12 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
-import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply.Endpoint;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NoDeadInstanceTest {
@@ -125,7 +126,9 @@ class NoDeadInstanceTest {
   @Test
   void consul_waits_for_the_sessions_only_if_most_members_die_together() {
     Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
-    history.add(new Configured(0, "owner", Configured.Part.READS_CONSUL));
+    for (String member : List.of("owner", "third")) {
+      history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
+    }
     history.outage(10, 200, "owner", Outage.Kind.DOWN);
     history.answers(PEER, SHOWN, 30).answers(consul, SHOWN, 69, 70);
     assertThat(history.violations(guarantee)).containsExactly(30, 69, 70);
