@@ -290,7 +290,7 @@ public final class Applications {
           become(Changed.State.DRAINING, Notice.AT_ONCE, "it began to drain");
         }
         case OTHER_TAG -> {
-          service.registrar().register(deployment.withTag("standby"));
+          service.registrar().register(deployment.withTags(List.of("standby")));
           become(Changed.State.DEAD, Notice.AT_ONCE, "it lost its tag");
         }
       }

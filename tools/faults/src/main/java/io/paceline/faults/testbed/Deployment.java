@@ -37,8 +37,8 @@ record Deployment(
     return new Deployment(value, service, port, tags, checkUrls, hasTtl, meta);
   }
 
-  Deployment withTag(String value) {
-    return new Deployment(id, service, port, List.of(value), checkUrls, hasTtl, meta);
+  Deployment withTags(List<String> value) {
+    return new Deployment(id, service, port, value, checkUrls, hasTtl, meta);
   }
 
   Deployment withMeta(Map<String, String> value) {

@@ -3,6 +3,7 @@ package io.paceline.faults.testbed;
 import io.paceline.faults.history.Fact.Outage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,8 @@ public final class MemberHost {
     EMBEDDED
   }
 
-  /** More instances of 24 kB than the largest member of the testbed accepts. */
-  private static final int BULK_MAX = 3_000;
+  /** More large instances than the largest member of the testbed accepts. */
+  private static final int BULK_MAX = 1_000;
 
   private final Role role;
   private final Machine machine;
@@ -99,8 +100,10 @@ public final class MemberHost {
   private List<Deployment> fill() throws IOException {
     List<Deployment> bulk = new ArrayList<>();
     while (bulk.size() < BULK_MAX) {
-      Deployment next =
-          new Deployment("bulk", bulk.size() + 1).withMeta(bulkyMeta("bulk" + bulk.size()));
+      // Short tags are small on the wire and on the disk, but large in the peers' memory.
+      List<String> tags = new ArrayList<>(Collections.nCopies(3_000, "a"));
+      tags.set(0, "bulk-" + bulk.size()); // equal lists would be stored once
+      Deployment next = new Deployment("bulk", bulk.size() + 1).withTags(tags);
       bulk.add(next);
       try {
         daemon.register(next);
