@@ -40,6 +40,7 @@ final class QueryFollower {
   private CatalogPart.@Nullable Result result;
   private @Nullable Pending<CatalogPart.Result> request;
   private long failedAt;
+  private boolean backingOff;
   private boolean warned;
 
   /** Creates a follower that calls the listener after each response and each failure. */
@@ -97,6 +98,7 @@ final class QueryFollower {
 
   /** Aborts the request, or ends the pause, and prepares a new request. */
   private void startOver() {
+    backingOff = false;
     close();
     pause.set(query.reserve(now()));
   }
@@ -112,10 +114,12 @@ final class QueryFollower {
 
   /**
    * Ends the backoff if a successful probe shows that its cause is over. A request from the time of
-   * an outage may time out after the first such probe.
+   * an outage may time out after the first such probe. A wait for the rate limit continues: each
+   * new start would reserve a later turn, so that the request would never be sent.
    */
   void onServerResponds(boolean afterOutage) {
-    if (pause.isSet()
+    if (backingOff
+        && pause.isSet()
         && (afterOutage ? query.isFailing() : query.isUnanswered() && hasWaitedForAProbe())) {
       startOver();
     }
@@ -132,6 +136,7 @@ final class QueryFollower {
    * @param mayBlock whether the server may hold the request until the result changes
    */
   void send(boolean mayBlock) {
+    backingOff = false;
     ConsulAddress server = context.monitor().server();
     // The scheduler limits the rate of polls, so only other requests are paced here.
     boolean polls = !mayBlock && canBlock();
@@ -173,6 +178,7 @@ final class QueryFollower {
             e.getMessage());
     warned |= ownFault;
     failedAt = now();
+    backingOff = true;
     // A confirmation fails at any server if the leader is at fault. And what one agent does not
     // know although it passes the probe, the others do not know either.
     if (ServerGroup.mayWorkElsewhere(e)
