@@ -125,6 +125,7 @@ final class LeaseEngine {
     private ConsulAddress agent = monitor.server();
     private boolean registered; // whether that agent has what is wanted
     private boolean refused;
+    private @Nullable ServiceInstance sending; // null unless the request is a registration
     private Pending<?> request = Pending.done();
 
     Lease(String id) {
@@ -136,7 +137,9 @@ final class LeaseEngine {
         wanted = instance;
         registered = false;
         refused = false;
-        next();
+        if (sending == null) { // the agent could execute an aborted registration after the next one
+          next();
+        }
       }
     }
 
@@ -153,6 +156,7 @@ final class LeaseEngine {
     private void next() {
       request.cancel();
       retry.cancel();
+      sending = null;
       registered &= agent.equals(monitor.server());
       agent = monitor.server();
       if (wanted == null) {
@@ -165,6 +169,7 @@ final class LeaseEngine {
     }
 
     private Pending<Done> register(ServiceInstance instance) {
+      sending = instance;
       holders.add(agent);
       String body = ConsulJson.write(LeaseJson.of(instance));
       return agents
@@ -172,7 +177,7 @@ final class LeaseEngine {
           .thenRun(
               () -> {
                 log.debug("registered instance {} at agent {}", id, agent);
-                registered = true;
+                registered = instance.equals(wanted);
                 refused = false;
                 completeIfSettled();
               });
@@ -218,7 +223,8 @@ final class LeaseEngine {
       log.atLevel(isRefusal && !refused ? Level.WARN : Level.DEBUG)
           .log("could not register instance {}; retrying: {}", id, e.getMessage());
       registered = false;
-      refused = isRefusal;
+      refused = isRefusal && (sending == null || sending.equals(wanted));
+      sending = null;
       if (ServerGroup.mayWorkElsewhere(e)) {
         monitor.onFailure(agent);
       }

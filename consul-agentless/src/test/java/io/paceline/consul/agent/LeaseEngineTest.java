@@ -1,0 +1,55 @@
+package io.paceline.consul.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The order of a lease's writes. {@code ThroughAgentTest} runs leases with real agents. */
+final class LeaseEngineTest {
+  private static final String REGISTER = "PUT /v1/paceline/lease";
+  private static final String DEREGISTER = "PUT /v1/agent/service/deregister/web";
+
+  private final ConsulModel model = new ConsulModel(ConsulModel.newClock(), 1, 1);
+  private final VirtualDriver driver = new VirtualDriver(model, 0);
+  private final LeaseEngine engine = new LeaseEngine(driver.servers(), Duration.ofSeconds(30));
+
+  @BeforeEach
+  void beginARegistration() {
+    driver.refusal = request -> Optional.of(VirtualDriver.error(200, ""));
+    engine.update(List.of(web(80)));
+  }
+
+  @Test
+  void a_change_cannot_overtake_the_registration_before_it() {
+    engine.update(List.of(web(81)));
+    assertThat(writes()).containsExactly(REGISTER);
+
+    model.time().runFor(Duration.ofMillis(100));
+    assertThat(writes()).containsExactly(REGISTER, REGISTER);
+    assertThat(engine.settled().isOpen()).isFalse();
+  }
+
+  @Test
+  void a_removal_cannot_overtake_the_registration_before_it() {
+    engine.update(List.of());
+    assertThat(writes()).containsExactly(REGISTER);
+
+    model.time().runFor(Duration.ofMillis(100));
+    assertThat(writes()).containsExactly(REGISTER, DEREGISTER);
+  }
+
+  private List<String> writes() {
+    return driver.requests.stream().filter(List.of(REGISTER, DEREGISTER)::contains).toList();
+  }
+
+  private static ServiceInstance web(int port) {
+    return ServiceInstance.builder("web").id("web").address("10.0.0.1").port(port).build();
+  }
+}
