@@ -45,8 +45,11 @@ class ApplicationLifecycleTest {
     final AtomicBoolean lookedUpWhenDestroyed = new AtomicBoolean();
 
     @Bean
-    ApplicationRunner warmUp(DiscoveryClient discovery) {
-      return arguments -> offeredDuringStartUp.set(isOffered(discovery));
+    ApplicationRunner warmUp(DiscoveryClient discovery, PacelineLifecycle lifecycle) {
+      return arguments -> {
+        lifecycle.firstCatalog().get(); // until then, the service is unknown
+        offeredDuringStartUp.set(isOffered(discovery));
+      };
     }
 
     @Bean
