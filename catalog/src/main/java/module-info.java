@@ -124,6 +124,7 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
+      io.paceline.quarkus,
       io.paceline.sidecar,
       io.paceline.spring;
 }

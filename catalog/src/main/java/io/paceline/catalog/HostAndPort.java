@@ -2,6 +2,7 @@ package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
@@ -159,6 +160,6 @@ public abstract class HostAndPort {
   /** Returns the address in a form such as {@code db-1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
   public final String toString() {
-    return (host().indexOf(':') < 0 ? host() : "[" + host() + "]") + ":" + port();
+    return Names.urlHost(host()) + ":" + port();
   }
 }

@@ -62,13 +62,14 @@ public final class HeapBudget {
    * some accounts {@linkplain HeapAccount#utilization measure}.
    */
   public List<HeapUsage> usage() {
-    return Arrays.stream(HeapShare.values()).map(this::usage).toList();
+    List<HeapAccount> open = accounts();
+    return Arrays.stream(HeapShare.values()).map(share -> usage(share, open)).toList();
   }
 
-  private HeapUsage usage(HeapShare share) {
+  private static HeapUsage usage(HeapShare share, List<HeapAccount> open) {
     long bytes = 0;
     int percent = 0;
-    for (HeapAccount account : accounts()) {
+    for (HeapAccount account : open) {
       if (account.share() == share) {
         bytes += account.bytes();
         percent = Math.max(percent, account.utilizationPercent());

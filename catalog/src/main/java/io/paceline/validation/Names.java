@@ -136,4 +136,9 @@ public final class Names {
     }
     return true;
   }
+
+  /** Returns a host as it is written in a URL or before a port: an IPv6 address gets brackets. */
+  public static String urlHost(String host) {
+    return host.indexOf(':') < 0 ? host : "[" + host + "]";
+  }
 }

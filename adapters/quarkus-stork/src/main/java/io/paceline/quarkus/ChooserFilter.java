@@ -5,7 +5,6 @@ import io.smallrye.stork.api.Service;
 import io.smallrye.stork.impl.RoundRobinLoadBalancer;
 import jakarta.ws.rs.Priorities;
 import java.net.URI;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jboss.resteasy.reactive.client.impl.ClientRequestContextImpl;
 import org.jboss.resteasy.reactive.client.spi.ResteasyReactiveClientRequestContext;
@@ -31,32 +30,27 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
 
   @Override
   public void filter(ResteasyReactiveClientRequestContext request) {
-    serviceOf(request.getUri())
-        .ifPresent(service -> take((ClientRequestContextImpl) request, service));
+    URI uri = request.getUri();
+    String host = uri.getHost();
+    if (uri.getScheme() == null || !uri.getScheme().startsWith(Stork.STORK) || host == null) {
+      return;
+    }
+    ClientRequestContextImpl call = (ClientRequestContextImpl) request;
+    Service configured = Stork.getInstance().getServices().get(host);
+    if (configured == null) {
+      CalledServices called = services.get();
+      take(call, called, called.hosts().serviceOf(host).orElse(host));
+    } else if (configured.getServiceDiscovery() instanceof StorkDiscovery discovery
+        && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer) { // the default
+      take(call, services.get(), discovery.service());
+    }
   }
 
-  private void take(ClientRequestContextImpl request, String service) {
+  private void take(ClientRequestContextImpl request, CalledServices called, String service) {
     URI uri = request.getUri();
     String scheme = uri.getScheme().equals("storks") ? "https:" : "http:";
     request.setUri(URI.create(scheme + uri.getRawSchemeSpecificPart()));
     connector.replace(
-        request.getRestClientRequestContext(),
-        new QuarkusCall(request, services.get(), service)::connect);
-  }
-
-  private Optional<String> serviceOf(URI uri) {
-    if (uri.getScheme() == null
-        || !uri.getScheme().startsWith(Stork.STORK)
-        || uri.getHost() == null) {
-      return Optional.empty();
-    }
-    Service configured = Stork.getInstance().getServices().get(uri.getHost());
-    if (configured == null) {
-      return Optional.of(services.get().hosts().serviceOf(uri.getHost()).orElse(uri.getHost()));
-    }
-    return configured.getServiceDiscovery() instanceof StorkDiscovery discovery
-            && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer // the default
-        ? Optional.of(discovery.service())
-        : Optional.empty();
+        request.getRestClientRequestContext(), new QuarkusCall(request, called, service)::connect);
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.quarkus;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Routing;
+import io.paceline.validation.Names;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -102,13 +103,9 @@ final class QuarkusCall {
     boolean isSecure = instance.isSecure() || options.isSsl();
     return new RequestOptions(options)
         .setServer(SocketAddress.inetSocketAddress(instance.getPort(), instance.getHost()))
-        .setHost(isSecure ? host : bracketed(instance.getHost()))
+        .setHost(isSecure ? host : Names.urlHost(instance.getHost()))
         .setPort(instance.getPort())
         .setSsl(isSecure);
-  }
-
-  private static String bracketed(String address) {
-    return address.contains(":") ? "[" + address + "]" : address;
   }
 
   /** Lets Quarkus write the request, and ends the attempt however the call ends. */

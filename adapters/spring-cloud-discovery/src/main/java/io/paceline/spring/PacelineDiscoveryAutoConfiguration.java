@@ -31,7 +31,7 @@ public class PacelineDiscoveryAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   PacelineHeartbeats pacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationContext context) {
-    // A gateway's locator makes a route for each service, so it needs those that nobody has called.
+    // A gateway's locator makes a route for each service, including those that are not in use.
     boolean hasLocator = context.containsBean("discoveryClientRouteDefinitionLocator");
     return new PacelineHeartbeats(lifecycle, context, hasLocator);
   }

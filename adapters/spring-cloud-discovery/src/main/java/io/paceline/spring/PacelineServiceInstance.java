@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import java.net.URI;
+import io.paceline.validation.Names;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class PacelineServiceInstance {
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),
         serviceId(instance.service(), catalog),
-        host(entry.address()),
+        Names.urlHost(entry.address()), // Spring puts it into a URI as it is
         instance.port(),
         Boolean.parseBoolean(instance.meta().get(SECURE)),
         metadata(entry, remote));
@@ -66,10 +66,5 @@ final class PacelineServiceInstance {
   private static int weight(ServiceInstance instance) {
     boolean passing = instance.health() == HealthStatus.PASSING;
     return Math.max(1, passing ? instance.weights().passing() : instance.weights().warning());
-  }
-
-  /** Spring puts the host into a {@link URI} as it is, so IPv6 needs its brackets. */
-  private static String host(String address) {
-    return address.indexOf(':') >= 0 ? "[" + address + "]" : address;
   }
 }

@@ -79,7 +79,7 @@ class AgentlessApplicationTest {
   }
 
   @Test
-  void a_gateway_with_a_locator_routes_to_a_service_that_nobody_has_called() {
+  void a_gateway_with_a_locator_routes_to_a_service_that_is_not_in_use() {
     try (ConfigurableApplicationContext gateway =
         start("gateway", "spring.main.sources=" + Locator.class.getName())) {
       RouteDefinitionLocator routes = gateway.getBean(RouteDefinitionLocator.class);

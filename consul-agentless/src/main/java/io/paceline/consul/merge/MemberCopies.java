@@ -137,7 +137,7 @@ final class MemberCopies {
     if (originals.isEmpty()) {
       return Set.of();
     }
-    Map<String, ServiceEntry> written = byIdentity(copies, this::identityOf);
+    Map<String, ServiceEntry> written = byIdentity(copies);
     boolean noneTakesCalls = hasNoUsableInstance(copies);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
@@ -156,10 +156,9 @@ final class MemberCopies {
         && (original.enableTagOverride() || original.tags().equals(copy.tags()));
   }
 
-  private static Map<String, ServiceEntry> byIdentity(
-      ServiceView view, Function<ServiceEntry, InstanceIdentity> identity) {
+  private Map<String, ServiceEntry> byIdentity(ServiceView view) {
     Map<String, ServiceEntry> entries = new HashMap<>();
-    view.entries().forEach(entry -> entries.put(identity.apply(entry).key(), entry));
+    view.entries().forEach(entry -> entries.put(identityOf(entry).key(), entry));
     return entries;
   }
 

@@ -120,7 +120,7 @@ final class QueryFollower {
   void onServerResponds(boolean afterOutage) {
     if (backingOff
         && pause.isSet()
-        && (afterOutage ? query.isFailing() : query.isUnanswered() && hasWaitedForAProbe())) {
+        && (afterOutage || (query.isUnanswered() && hasWaitedForAProbe()))) {
       startOver();
     }
   }

@@ -64,7 +64,10 @@ final class CatalogLimits {
   /** The back-off before a log that exceeds its limit is requested again. */
   static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The same if it is unchanged and has no more room. Then only a forged copy can be to blame. */
+  /**
+   * How long a rejected log is not requested while it is unchanged and there is no more room. A new
+   * request then helps only if the rejected copy was forged.
+   */
   static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** Rejected logs whose owners are told so with each digest. */

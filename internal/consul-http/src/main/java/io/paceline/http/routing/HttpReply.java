@@ -72,7 +72,7 @@ public abstract class HttpReply {
   }
 
   /**
-   * The same for a value whose JSON may not fit into memory.
+   * Returns a response with the JSON of a value that may be too large for the memory.
    *
    * @throws HttpProblem with status 503, if the JSON exceeds the limit
    */

@@ -1,5 +1,6 @@
 package io.paceline.faults.testbed;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.testing.IsolatedHost;
 import java.io.IOException;
 
@@ -53,7 +54,7 @@ final class Lan {
   }
 
   static String endpoint(String address, int port) {
-    return (address.contains(":") ? "[" + address + "]" : address) + ":" + port;
+    return HostAndPort.of(address, port).toString();
   }
 
   void plugIn(IsolatedHost host, String link) throws IOException {
