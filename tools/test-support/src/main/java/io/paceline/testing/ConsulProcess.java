@@ -73,6 +73,8 @@ public final class ConsulProcess implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 "-dev",
+                // With the timers of -dev, a member that pauses for half a second is declared dead.
+                "-hcl=gossip_lan{probe_interval=\"1s\" probe_timeout=\"500ms\" suspicion_mult=4}",
                 SETTINGS,
                 "-hcl=session_ttl_min=\"1s\" disable_coordinates=true"
                     + " telemetry{prometheus_retention_time=\"1h\"}"));
