@@ -305,6 +305,41 @@ class PassThroughInteropTest {
   }
 
   @Test
+  @Promise("T3")
+  void token_for_one_service_writes_keys_only_where_consul_enforces_acls(@TempDir Path directory)
+      throws Exception {
+    assertThat(writeKeyAsWeb(consul, directory).statusCode()).isEqualTo(200);
+    try (ConsulProcess withoutAcls = ConsulProcess.startDev()) {
+      HttpResponse<String> refusal = writeKeyAsWeb(withoutAcls, directory);
+      assertThat(refusal.statusCode()).isEqualTo(403);
+      assertThat(refusal.body()).contains("default ACL policy is allow");
+    }
+  }
+
+  /**
+   * Writes through a new agent, which neither reads nor registers, and so knows no ACL policy yet.
+   */
+  private static HttpResponse<String> writeKeyAsWeb(ConsulProcess server, Path directory)
+      throws Exception {
+    String secret = HttpTokens.newSecret();
+    Path tokens =
+        Files.writeString(
+            Files.createTempFile(directory, "http", ""),
+            HttpTokens.line("web", secret, Rights.parse("read,register:web")));
+    try (Agent scoped =
+        Agents.start(
+            "scoped",
+            "--consul %s --catalog-source gossip --consul-register false --http-tokens %s"
+                .formatted(server.http(), tokens))) {
+      HttpRequest.Builder write =
+          request(scoped, "PUT", "kv/of-web", "")
+              .header("X-Consul-Token", secret)
+              .header("Authorization", "Bearer " + ROOT);
+      return send(write);
+    }
+  }
+
+  @Test
   void response_that_breaks_off_does_not_look_complete() throws Exception {
     HttpServer breaking =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -4,10 +4,13 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.Bytes;
+import io.paceline.concurrent.Futures;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The rights that a write needs at the agent before it is passed through. Consul's ACLs then decide
@@ -16,15 +19,21 @@ import java.io.StringReader;
 final class ForwardedRights {
   private ForwardedRights() {}
 
-  /** Throws the 403 if the client lacks a right. */
-  static void require(HttpCall call) {
+  /**
+   * Throws the 403 if the client lacks a right.
+   *
+   * @param deniesByDefault finds out whether Consul's default ACL policy is "deny"
+   * @return fails with the 403 if the write would be safe only under that policy
+   */
+  static CompletableFuture<Void> require(
+      HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
     if (call.isRead()) {
-      return;
+      return Futures.DONE;
     }
     String path = call.path();
     call.require(path.startsWith("/v1/query") ? Right.OPERATE : Right.REGISTER);
     if (call.caller().identity().rights().coversAllServices()) {
-      return;
+      return Futures.DONE;
     }
     // An ID may belong to any service when the write arrives at Consul.
     if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
@@ -34,6 +43,16 @@ final class ForwardedRights {
     if (call.aclToken().isEmpty()) {
       throw call.refuse("needs a Consul token of its own for this write, or the right register:*");
     }
+    // Its own token restricts it only if Consul enforces ACLs. Otherwise, an invented one would do.
+    return deniesByDefault
+        .get()
+        .thenAccept(
+            denies -> {
+              if (!denies) {
+                throw call.refuse(
+                    "needs the right register:*, because Consul's default ACL policy is allow");
+              }
+            });
   }
 
   /** Reads tokens and not a tree, which would keep only the last of two fields with one name. */

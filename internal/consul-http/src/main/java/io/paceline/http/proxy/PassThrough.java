@@ -1,7 +1,10 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.concurrent.Futures;
 import io.paceline.consul.ConsulServers;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
@@ -10,10 +13,12 @@ import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.http.unsupported.MissingStoreApi;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +30,14 @@ import java.util.concurrent.Semaphore;
 public final class PassThrough implements AutoCloseable {
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";
+  private static final ConsulRequest LEADER =
+      ConsulRequest.get(Duration.ofSeconds(5), "status", "leader");
 
   /** Half of the proxy's 16 threads for requests that do not block. */
   private static final int SLOW_CLIENTS_MAX = 8;
 
   private final Semaphore slowClients = new Semaphore(SLOW_CLIENTS_MAX);
+  private final ServerGroup servers;
   private final ConsulProxy proxy;
   private final ConsulToken defaultToken;
   private final boolean catalogWrites;
@@ -49,6 +57,7 @@ public final class PassThrough implements AutoCloseable {
       ConsulToken defaultToken,
       boolean catalogWrites,
       Optional<SessionNode> sessionNode) {
+    this.servers = servers.unwrap(ServerGroup.class);
     this.proxy = ConsulProxy.to(servers);
     this.defaultToken = defaultToken;
     this.catalogWrites = catalogWrites;
@@ -115,14 +124,16 @@ public final class PassThrough implements AutoCloseable {
   }
 
   private CompletionStage<HttpReply> forward(HttpCall call, CompletableFuture<Bytes> body) {
-    ForwardedRights.require(call);
+    CompletableFuture<Void> permitted = ForwardedRights.require(call, this::deniesByDefault);
     if (call.path().startsWith("/v1/session/renew/")) {
       call.caller().changesNothing();
     }
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
     ForwardedRequest.Builder request = builder(call);
     CompletableFuture<CompletableFuture<HttpReply>> sending =
-        body.thenApply(ready -> proxy.send(request.body(ready).build(), relay(call, reply)));
+        permitted
+            .thenCompose(ok -> body)
+            .thenApply(ready -> proxy.send(request.body(ready).build(), relay(call, reply)));
     sending
         .thenCompose(sent -> sent.exceptionally(PassThrough::failed))
         .exceptionally(PassThrough::failed)
@@ -134,6 +145,15 @@ public final class PassThrough implements AutoCloseable {
               sending.thenAccept(sent -> sent.cancel(false));
             });
     return reply;
+  }
+
+  /** Every response of a server states the policy, so it is requested only before the first. */
+  private CompletableFuture<Boolean> deniesByDefault() {
+    CompletableFuture<?> responded =
+        servers.defaultAclPolicy().isPresent()
+            ? Futures.DONE
+            : servers.submit(() -> servers.send(LEADER));
+    return responded.thenApply(any -> servers.defaultAclPolicy().equals(Optional.of("deny")));
   }
 
   /**
@@ -175,6 +195,9 @@ public final class PassThrough implements AutoCloseable {
 
   /** 500 as from a Consul agent without servers: the locks of the official client retry on it. */
   private static HttpReply failed(Throwable failure) {
+    if (Futures.unwrap(failure) instanceof HttpProblem refusal) {
+      return refusal.reply();
+    }
     boolean limited =
         failure instanceof ConsulException e && e.kind() == ConsulException.Kind.RATE_LIMITED;
     return HttpReply.text(

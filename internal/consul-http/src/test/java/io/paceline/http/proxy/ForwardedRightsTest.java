@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ForwardedRightsTest {
-  /** No server listens, so a request that is passed through ends in a 500. */
+  /** No server listens, so a request that the rights permit ends in a 500. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
