@@ -44,6 +44,8 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.reap to
       io.paceline;
+  exports io.paceline.consul.register to
+      io.paceline;
   exports io.paceline.consul.sync to
       io.paceline;
 }

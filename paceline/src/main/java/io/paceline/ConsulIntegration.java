@@ -13,11 +13,13 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
+import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -171,6 +173,15 @@ public final class ConsulIntegration {
     ServerGroup group = servers.unwrap(ServerGroup.class);
     sync = Optional.of(parts.add(RegistrySync.start(group, members, own, catalog)));
     reaper().ifPresent(reaper -> reaper.follow(members, datacenter));
+    own.unwrap(RegistrationEngine.class).followLanPool(this::gossipsWithServer);
+  }
+
+  private boolean gossipsWithServer() {
+    return members.members().stream()
+        .anyMatch(
+            peer ->
+                peer.status() == ClusterMember.Status.ALIVE
+                    && "consul".equals(peer.tags().get("role")));
   }
 
   /**

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -121,6 +122,29 @@ final class ConsulLanInteropTest {
     awaitStatus("lan-3", "none");
     assertThat(consul.get("catalog", "node", "lan-3").isJsonNull()).isTrue();
     assertThat(row("lan-3")[2]).isEqualTo("left");
+  }
+
+  @Test
+  void servers_take_over_the_node_that_a_member_has_created_before_them() throws Exception {
+    GossipNode node = GossipNode.start(config("lan-early").build());
+    nodes.add(node);
+    RegistrationConfig early =
+        RegistrationConfig.builder("lan-early", "127.0.0.1")
+            .expectedProcesses(1)
+            .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
+            .build();
+    try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+        AgentlessRegistration registration = AgentlessRegistration.start(servers, early)) {
+      registration.unwrap(RegistrationEngine.class).followLanPool(() -> true);
+      registration
+          .register(ServiceInstance.builder("early").port(80).build())
+          .get(30, TimeUnit.SECONDS);
+      assertThat(passing("early")).isOne();
+    }
+
+    node.join(List.of(consul.lan())).get(30, TimeUnit.SECONDS);
+    node.leave().get(30, TimeUnit.SECONDS);
+    awaitStatus("lan-early", "none");
   }
 
   @Test

@@ -72,6 +72,10 @@ final class NodeWriter {
     return register(() -> node.registration(incarnation, service));
   }
 
+  Pending<Done> writePoolNode() {
+    return register(node::poolRegistration);
+  }
+
   Pending<Done> writeCheck(CheckJson check) {
     return register(() -> node.update(check));
   }

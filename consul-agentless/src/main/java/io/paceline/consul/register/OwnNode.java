@@ -136,6 +136,27 @@ public final class OwnNode {
   }
 
   /**
+   * Returns a request that registers the node as the servers do for a member of their LAN pool. The
+   * check {@code serfHealth} makes them responsible for it: they mark it critical or remove it.
+   */
+  RegisterJson poolRegistration() {
+    CheckJson alive =
+        CheckJson.forServers(
+            name(), livenessId(), "Serf Health Status", HealthStatus.PASSING, null);
+    return new RegisterJson(
+        id(),
+        name(),
+        address(),
+        null,
+        null,
+        null,
+        null,
+        alive,
+        List.of(),
+        /* skipNodeUpdate= */ false);
+  }
+
+  /**
    * Returns a register request that leaves an existing node unchanged. If the servers have lost the
    * node, they create it from this request. Its metadata then shows that it is ours, and
    * incarnation 0 shows that it must be written again.

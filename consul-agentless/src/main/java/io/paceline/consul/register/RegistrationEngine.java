@@ -142,6 +142,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private boolean nodeWanted;
   private boolean sessionEnded;
   private boolean hasUpdates;
+  private volatile BooleanSupplier gossipsWithServers = () -> false;
 
   private Stage stage = Stage.UNWANTED;
   private long startedAt;
@@ -216,6 +217,11 @@ public final class RegistrationEngine implements AutoCloseable {
   public void wantAddress(String value) {
     address = value;
     onUpdate();
+  }
+
+  /** Sets how to find out whether this process is in the LAN pool now. Any thread may call it. */
+  public void followLanPool(BooleanSupplier hasJoined) {
+    gossipsWithServers = hasJoined;
   }
 
   private void onSessionEnded() {
@@ -398,6 +404,9 @@ public final class RegistrationEngine implements AutoCloseable {
         .then(
             stored -> {
               NodeJson found = stored.node();
+              if (node.isManagedByServers() && found.id().isEmpty()) {
+                return createPoolNode().map(done -> stored.services().keySet());
+              }
               boolean exists = !found.node().isEmpty();
               requireOurs(exists, found);
               incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
@@ -412,12 +421,23 @@ public final class RegistrationEngine implements AutoCloseable {
             });
   }
 
+  /**
+   * Creates the node of a member of the LAN pool. The leader does that too, but it can miss the
+   * join, and then takes up to a minute. It would remove the node of a process that is not in the
+   * pool.
+   */
+  private Pending<Done> createPoolNode() {
+    Pending<Done> leftToLeader =
+        Pending.failed(
+            new ConsulException(
+                Kind.NOT_FOUND,
+                "Consul's servers have not yet seen node " + node.name() + " join their LAN pool"));
+    return gossipsWithServers.getAsBoolean()
+        ? writer.writePoolNode().recover(e -> isRefusal(e) ? leftToLeader : Pending.failed(e))
+        : leftToLeader;
+  }
+
   private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
-    if (node.isManagedByServers() && !exists) {
-      throw new ConsulException(
-          Kind.NOT_FOUND,
-          "Consul's servers have not yet seen node " + node.name() + " join their LAN pool");
-    }
     if (exists && !node.isOurs(found.id(), found.meta())) {
       String cluster = found.meta().get("gossip");
       String owner =

@@ -666,6 +666,20 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  void member_of_the_lan_pool_does_not_wait_for_a_leader_that_has_missed_its_join() {
+    engine = start(POOLED);
+    engine.followLanPool(() -> true);
+    want(service("a"));
+    run(Duration.ofSeconds(6));
+
+    assertThat(consul.services("web-1")).containsExactly("a");
+    assertThat(consul.status("web-1", "serfHealth")).isEqualTo("passing");
+    int written = consul.raftEntries();
+    run(Duration.ofSeconds(60));
+    assertThat(consul.raftEntries()).as("the comparison accepts the node").isEqualTo(written);
+  }
+
+  @Test
   void node_that_the_servers_keep_for_another_member_is_left_alone() {
     engine = start(POOLED);
     serversRegister(POOL_ID.replace("7", "8"));
