@@ -125,6 +125,10 @@ public final class GroundTruth {
     return configuredAs(Configured.Part.READS_CONSUL).contains(host);
   }
 
+  boolean isInLanPool(String host) {
+    return configuredAs(Configured.Part.IN_LAN_POOL).contains(host);
+  }
+
   private List<String> configuredAs(Configured.Part part) {
     return configured.stream().filter(one -> one.part() == part).map(Configured::host).toList();
   }

@@ -44,7 +44,7 @@ final class NoDeadInstance implements Guarantee {
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
               if (!hasOnlyDraining(truth, answer)) {
-                judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
+                judge(truth, answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
               }
             });
     return tally.findings();
@@ -68,7 +68,8 @@ final class NoDeadInstance implements Guarantee {
         .anyMatch(draining -> draining.covers(answer));
   }
 
-  private static void judge(Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
+  private static void judge(
+      GroundTruth truth, Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
     if (bans.values().stream().flatMap(List::stream).anyMatch(ban -> ban.covers(answer))) {
       tally.count(answer);
     }
@@ -79,11 +80,27 @@ final class NoDeadInstance implements Guarantee {
         continue;
       }
       spans.stream()
-          .filter(ban -> ban.covers(answer))
+          .filter(ban -> ban.covers(answer) && !mayBeRevived(truth, ban.instance(), answer))
           .findFirst()
           .ifPresent(
               ban -> tally.reject(answer, endpoint + " is dead: " + ban.reason(), ban.instance()));
     }
+  }
+
+  /**
+   * Consul's servers mark a member of their pool as alive as soon as it joins. Its former instances
+   * then pass until it has written its node, as those of Consul's own agent do.
+   */
+  private static boolean mayBeRevived(GroundTruth truth, Instance instance, Answered answer) {
+    String owner = instance.owner();
+    return truth.isInLanPool(owner)
+        && !answer.observer().host().equals(owner)
+        && truth.outages(owner).stream()
+            .filter(start -> start.kind() == Outage.Kind.STARTING)
+            .anyMatch(
+                start ->
+                    start.atMillis() <= answer.untilMillis()
+                        && answer.atMillis() < start.untilMillis() + Bounds.SPREAD_MILLIS);
   }
 
   /** For each endpoint that the service ever had, the times in which a host must not show it. */

@@ -26,7 +26,9 @@ public sealed interface Fact {
       /** It may carry the link to the other datacenter. */
       GATEWAY,
       /** It answers from Consul's catalog. */
-      READS_CONSUL
+      READS_CONSUL,
+      /** Consul's servers gossip with it, and decide whether its node is alive. */
+      IN_LAN_POOL
     }
 
     @Override

@@ -163,6 +163,9 @@ public final class Testbed implements AutoCloseable {
     if (pool == paris && !modes.contains(Mode.SOURCE_GOSSIP)) {
       recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.READS_CONSUL));
     }
+    if (pool == paris && modes.contains(Mode.CONSUL_LAN)) {
+      recorder.add(new Configured(recorder.nowMillis(), name, Configured.Part.IN_LAN_POOL));
+    }
 
     Registrar ofDatabase = role == Role.SEED ? ServiceFiles.of(machine, directory) : daemon;
     deploy(machine, new Service("job-" + datacenter, daemon, Check.TTL, true));

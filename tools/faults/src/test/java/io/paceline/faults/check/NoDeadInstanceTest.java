@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Configured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
@@ -135,6 +136,16 @@ class NoDeadInstanceTest {
 
     history.outage(11, 200, "third", Outage.Kind.DOWN);
     assertThat(history.violations(guarantee)).containsExactly(30, 70);
+  }
+
+  @Test
+  void the_start_of_an_owner_restarts_the_bound_only_in_consuls_lan_pool() {
+    history.change(10, WEB, Changed.State.DEAD).outage(60, 65, "owner", Outage.Kind.STARTING);
+    history.answers(PEER, SHOWN, 59, 84, 85);
+    assertThat(history.violations(guarantee)).containsExactly(59, 84, 85);
+
+    history.add(new Configured(0, "owner", Configured.Part.IN_LAN_POOL));
+    assertThat(history.violations(guarantee)).containsExactly(59, 85);
   }
 
   @Test
