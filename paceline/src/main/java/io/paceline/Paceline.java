@@ -74,16 +74,16 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>It starts in two steps. {@link Builder#prepare} binds the ports and only reads. {@link
- * #activate} then shows the member on the link, in Consul and to its peers. So a process that
- * cannot start leaves nothing behind. It is closed when the JVM exits.
+ * <p>It starts in two steps. {@link Builder#prepare} binds the ports, but announces nothing. {@link
+ * #activate} then makes the member visible in multicast DNS, in Consul and to its peers. So a
+ * process that cannot start leaves nothing behind. It is closed when the JVM exits.
  *
  * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
  * not keep the JVM alive. After {@link #close}, they have ended, and lookups and registrations
  * throw {@link IllegalStateException}.
  */
 public final class Paceline implements AutoCloseable {
-  /** The datacenter unless {@link Builder#dc} names another; it is Consul's default. */
+  /** The default of {@link Builder#dc}, which is the same as Consul's. */
   public static final String DEFAULT_DATACENTER = Settings.DEFAULT_DATACENTER;
 
   private static final Logger log = LoggerFactory.getLogger(Paceline.class);
@@ -145,7 +145,7 @@ public final class Paceline implements AutoCloseable {
     }
   }
 
-  /** A builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
+  /** Returns a builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
   public static Builder builder() {
     return builder(new SettingValues(Setting::method));
   }
@@ -268,11 +268,12 @@ public final class Paceline implements AutoCloseable {
   /**
    * Registers an instance, or replaces the one with its id. It blocks until the instance is stored
    * and published locally, but waits for neither peers nor Consul; see {@link
-   * ServiceRegistration#awaitConsul}. {@link #registry} has the same without blocking, and the
+   * ServiceRegistration#awaitConsul}. {@link #registry} can register without blocking, and make
    * other changes.
    *
    * @param checks run in this process
-   * @return drains and removes the instance; ignore it if the instance runs until {@link #close}
+   * @return a handle that drains and removes the instance. You can ignore it if the instance runs
+   *     until {@link #close}
    * @throws IllegalArgumentException if the instance breaks a limit of gossip or a rule of Consul
    * @throws UncheckedIOException if the data directory could not be written
    * @throws IllegalStateException if this is closed
@@ -282,9 +283,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * The load balancer for a service: {@link ServiceChooser#call} calls an instance, and {@link
-   * ServiceChooser#await} waits for one. All callers share one chooser for each name, which is kept
-   * until this is closed. So do not pass names that a remote party chooses.
+   * Returns the load balancer for a service: {@link ServiceChooser#call} calls an instance, and
+   * {@link ServiceChooser#await} waits for one. All callers share one chooser for each name, which
+   * is kept until this is closed. So do not pass names that a remote party chooses.
    *
    * @throws IllegalArgumentException if no service can have this name, for example an empty one
    */
@@ -293,7 +294,8 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * A builder for a chooser like that of {@link #service}, to add a zone, a filter or a strategy.
+   * Returns a builder for a chooser like that of {@link #service}, to add a zone, a filter or a
+   * strategy.
    */
   public ServiceChooser.Builder chooser(String service) {
     return ServiceChooser.builder(catalog, Names.require("service name", service))
@@ -302,19 +304,20 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * The services of the cluster and of linked datacenters, with those of Consul as {@link
-   * Builder#catalogSource} says. Without Consul's, the service {@code consul} lists the members.
+   * Returns the catalog of the cluster and of linked datacenters. {@link Builder#catalogSource}
+   * decides whether it includes Consul's services. If it does not, the service {@code consul} lists
+   * the members.
    */
   public ServiceCatalog catalog() {
     return catalog;
   }
 
-  /** The local services and their checks. Gossip, DNS and Consul all follow it. */
+  /** Returns the local services and their checks. Gossip, DNS and Consul all follow it. */
   public ServiceRegistry registry() {
     return cluster.registry();
   }
 
-  /** The name of this member; see {@link Builder#node}. */
+  /** Returns the name of this member; see {@link Builder#node}. */
   public String name() {
     return cluster.localName();
   }
@@ -324,7 +327,7 @@ public final class Paceline implements AutoCloseable {
     return addressWithoutGossip.orElseGet(() -> node().address().getAddress().getHostAddress());
   }
 
-  /** The name of this member's datacenter. */
+  /** Returns the name of this member's datacenter. */
   public String datacenter() {
     return datacenter;
   }
@@ -335,7 +338,7 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Members, events, queries and keys. Like every part, it is closed with this object.
+   * Returns the gossip node, for members, events, queries and keys. It is closed with this object.
    *
    * @throws IllegalStateException if gossip is off: see {@link Builder#consul(String...)} and
    *     {@link Builder#agent}
@@ -350,17 +353,17 @@ public final class Paceline implements AutoCloseable {
                         : "only Consul is configured")));
   }
 
-  /** The DNS server, if one is configured. */
+  /** Returns the DNS server, if one is configured. */
   public Optional<DnsServer> dns() {
     return dns;
   }
 
-  /** Multicast DNS, if it is configured and started. */
+  /** Returns multicast DNS, if it is configured and started. */
   public Optional<MdnsBridge> mdns() {
     return mdns;
   }
 
-  /** The parts that use Consul's servers, if those are configured. */
+  /** Returns the parts that use Consul's servers, if those are configured. */
   public Optional<ConsulIntegration> consul() {
     return consul;
   }
@@ -370,7 +373,8 @@ public final class Paceline implements AutoCloseable {
    * callers stop sending requests, and then leaves the cluster. The catalog and DNS still answer
    * afterwards.
    *
-   * @return completes as {@link GossipNode#leave} does, up to 5 s later if Consul is slow
+   * @return a future that completes as {@link GossipNode#leave} does, up to 5 s later if Consul is
+   *     slow
    */
   public CompletableFuture<Void> leave() {
     if (agents.isPresent()) {
@@ -586,7 +590,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.KEY, text);
     }
 
-    /** Sets how far a member with a key encrypts its gossip. Default: {@code REQUIRE}. */
+    /** Sets how strictly a member with a key encrypts its gossip. Default: {@code REQUIRE}. */
     public Builder encryption(Encryption encryption) {
       return set(Settings.ENCRYPTION, encryption);
     }
@@ -669,7 +673,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_MAX_STALE, time);
     }
 
-    /** Forwards queries for other domains to these {@code HOST[:PORT]}. Default: none. */
+    /**
+     * Forwards queries for other domains to these servers, each given as {@code HOST[:PORT]}.
+     * Default: none.
+     */
     public Builder dnsRecursor(String... servers) {
       return set(Settings.DNS_RECURSOR, List.of(servers));
     }
@@ -813,7 +820,7 @@ public final class Paceline implements AutoCloseable {
 
     // ---- Other datacenters ----
 
-    /** Links this datacenter to the members of others at these WAN addresses. */
+    /** Links this datacenter to others, through the WAN addresses of their gateway candidates. */
     public Builder wanJoin(String... addresses) {
       return set(Settings.WAN_JOIN, List.of(addresses));
     }
@@ -927,14 +934,16 @@ public final class Paceline implements AutoCloseable {
       return this;
     }
 
-    /** Changes what has no setting in the configuration of gossip, such as a timer or a hook. */
+    /**
+     * Customizes details of gossip that have no method in this builder, such as a timer or a hook.
+     */
     public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
       custom.gossip.add(requireNonNull(change, "change"));
       return this;
     }
 
     /**
-     * Changes what has no setting in the configuration of the DNS server, and adds one at
+     * Customizes details of DNS that have no method in this builder, and adds a server at
      * 127.0.0.1:8600 if there is none. Its node, datacenter and round-trip times are always those
      * of the member.
      */
@@ -943,7 +952,7 @@ public final class Paceline implements AutoCloseable {
       return values.has(Settings.DNS) ? this : dns(Settings.DNS_PORT);
     }
 
-    /** Changes what has no setting in the connections to {@link #consul}, such as a timeout. */
+    /** Customizes the connections to {@link #consul}, for example their timeouts. */
     public Builder consulConnection(UnaryOperator<ConsulConfig.Builder> change) {
       custom.consulConnection.add(requireNonNull(change, "change"));
       return this;
@@ -975,10 +984,10 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance after
-     * SIGTERM. The exit waits as long as a close would. The DNS servers stop, but lookups in Java
-     * work until the end. The hook is removed by the close. Turn it off if a framework closes its
-     * components in order. Default: true.
+     * Sets whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance
+     * after SIGTERM. The exit waits as long as a close would. The DNS servers stop, but lookups in
+     * Java work until the end. The hook is removed by the close. Turn it off if a framework closes
+     * its components in order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
       shutdownHook = value;
@@ -1007,8 +1016,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Starts, and blocks until the ports are bound. It joins the seeds and reaches Consul in the
-     * background. After a failure, no port is bound and no thread runs.
+     * Starts the member, and blocks until the ports are bound. It joins the seeds and reaches
+     * Consul in the background. After a failure, no port is bound and no thread runs.
      *
      * @throws java.net.BindException naming the address that could not be bound
      * @throws IOException if the key file, the data directory or a TLS file cannot be used

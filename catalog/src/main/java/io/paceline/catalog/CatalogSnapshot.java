@@ -88,9 +88,9 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the freshness of the list of {@link #remotes}. It is unknown for some seconds after a
-   * start, and for as long as no gateway or join address has responded. A datacenter that is not in
-   * the list may then still exist.
+   * Returns the freshness of the list of {@link #remotes}. After a start, it is unknown until a
+   * gateway has listed them, or the wait for that has timed out. A datacenter that is not in the
+   * list may then still exist.
    */
   default Freshness remotesFreshness() {
     return Freshness.CURRENT;

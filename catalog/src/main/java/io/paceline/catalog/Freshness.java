@@ -10,7 +10,7 @@ import java.time.Duration;
  * <p>Instances are immutable values. Only Paceline implements this interface.
  */
 public interface Freshness {
-  /** The freshness of data whose source is reachable, and is shown completely. */
+  /** The freshness of data that is complete, and whose source is reachable. */
   Freshness CURRENT =
       new Freshness() {
         @Override

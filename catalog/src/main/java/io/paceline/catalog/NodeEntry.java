@@ -47,7 +47,7 @@ public abstract class NodeEntry {
   /** Returns the node's metadata. For a member, these are its tags. */
   public abstract Map<String, String> meta();
 
-  /** Returns consul's tagged addresses, for example {@code wan}. */
+  /** Returns Consul's tagged addresses, for example {@code wan}. */
   public abstract Map<String, String> taggedAddresses();
 
   /**

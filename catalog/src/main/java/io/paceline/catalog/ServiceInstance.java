@@ -18,7 +18,9 @@ public abstract class ServiceInstance {
 
   ServiceInstance() {}
 
-  /** A builder for an instance of this service; see {@link Builder#service} for valid names. */
+  /**
+   * Returns a builder for an instance of this service; see {@link Builder#service} for valid names.
+   */
   public static Builder builder(String service) {
     return new AutoValue_ServiceInstance.Builder()
         .service(service)
@@ -35,19 +37,19 @@ public abstract class ServiceInstance {
         .setChecks(List.of());
   }
 
-  /** A builder initialized from this instance. */
+  /** Returns a builder initialized from this instance. */
   public abstract Builder toBuilder();
 
-  /** The service's name, which need not be a DNS label. */
+  /** Returns the service's name, which need not be a DNS label. */
   public abstract String service();
 
-  /** The id, unique among the owner's instances. */
+  /** Returns the id, unique among the owner's instances. */
   public abstract String id();
 
-  /** The name of its node. Always present after registration. */
+  /** Returns the name of the instance's node. It is always present after registration. */
   public abstract Optional<String> node();
 
-  /** Its node, if that runs no member: for instance a managed database. */
+  /** Returns the instance's node if no member runs there, as for a managed database. */
   public abstract Optional<NodeEntry> externalNode();
 
   /**
@@ -56,46 +58,49 @@ public abstract class ServiceInstance {
    */
   public abstract Optional<String> address();
 
-  /** The port; 0 is legal in SRV records. */
+  /** Returns the port, or 0 for a service without one. */
   public abstract int port();
 
-  /** Further addresses by tag, for instance {@code wan}. */
+  /** Returns further addresses by tag, for instance {@code wan}. */
   public abstract Map<String, HostAndPort> taggedAddresses();
 
-  /** TCP or UDP. */
+  /** Returns whether the service uses TCP or UDP. */
   public abstract Transport transport();
 
-  /** Free-form labels, in the order given. */
+  /** Returns free-form labels, in the order given. */
   public abstract List<String> tags();
 
-  /** Consul's flag of this name. It has no effect on gossip, where only the owner writes. */
+  /**
+   * Returns Consul's {@code EnableTagOverride}, which lets other programs change the tags in
+   * Consul's catalog. It has no effect on gossip.
+   */
   public abstract boolean enableTagOverride();
 
-  /** The contents of its TXT record (RFC 6763 section 6). */
+  /** Returns the contents of its TXT record (RFC 6763 section 6). */
   public abstract TxtAttributes attributes();
 
-  /** Consul's service meta: key-value metadata, which DNS does not show by default. */
+  /** Returns consul's service meta: key-value metadata, which DNS does not show by default. */
   public abstract Map<String, String> meta();
 
-  /** Its share of the traffic. */
+  /** Returns its share of the traffic. */
   public abstract Weights weights();
 
-  /** Its failure domain, for zone preference. */
+  /** Returns its failure domain, for zone preference. */
   public abstract Optional<String> zone();
 
-  /** Present if new work should go elsewhere; existing work is finished until this time. */
+  /** Returns when the instance's drain time ends, or empty if it is not draining. */
   public abstract Optional<Instant> drainingUntil();
 
-  /** The time over which its weight ramps up. */
+  /** Returns the time over which its weight ramps up. */
   public abstract Duration warmUp();
 
-  /** The start of the warm-up. Registration fills it in if there is a warm-up. */
+  /** Returns the start of the warm-up. Registration fills it in if there is a warm-up. */
   public abstract Optional<Instant> startedAt();
 
-  /** The last results of its health checks. */
+  /** Returns the last results of its health checks. */
   public abstract List<CheckReport> checks();
 
-  /** The worst status of its checks; passing if it has none. */
+  /** Returns the worst status of its checks; passing if it has none. */
   public HealthStatus health() {
     HealthStatus worst = HealthStatus.PASSING;
     for (int i = 0; i < checks().size(); i++) { // lookups call this, and an iterator would allocate
@@ -104,27 +109,39 @@ public abstract class ServiceInstance {
     return worst;
   }
 
-  /** The last result of the check with this id. */
+  /** Returns the last result of the check with this id. */
   public Optional<CheckReport> check(String checkId) {
     return checks().stream().filter(check -> check.id().equals(checkId)).findFirst();
   }
 
-  /** Not thread-safe. A setter throws {@link IllegalArgumentException} for an invalid value. */
+  /**
+   * A builder for {@link ServiceInstance}. A setter throws {@link IllegalArgumentException} for an
+   * invalid value. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** 1 to 255 bytes without control characters. Does not change the id. */
+    /**
+     * Sets the service's name, which must have 1 to 255 bytes and no control characters. The ID
+     * stays as it is.
+     */
     public Builder service(String value) {
       return setService(Names.require("service name", value));
     }
 
-    /** 1 to 255 bytes without control characters; the service's name by default. */
+    /**
+     * Sets the ID, which must have 1 to 255 bytes and no control characters. Default: the service's
+     * name.
+     */
     public Builder id(String value) {
       return setId(Names.require("service id", value));
     }
 
-    /** Filled in on registration. An empty text clears it; an external node overrides it. */
+    /**
+     * Sets the node's name, which registration otherwise fills in. An empty string clears it, and
+     * an external node overrides it.
+     */
     public Builder node(String value) {
       return setNode(
           Arguments.unlessEmpty("node", value).map(name -> Names.require("node name", name)));
@@ -136,67 +153,70 @@ public abstract class ServiceInstance {
       return setExternalNode(Optional.of(value));
     }
 
-    /** IP address or host name. An empty text restores the default, the node's address. */
+    /**
+     * Sets the IP address or host name. An empty string restores the default, which is the node's
+     * address.
+     */
     public Builder address(String value) {
       return setAddress(Arguments.unlessEmpty("address", value));
     }
 
-    /** 0 to 65535; required. 0 is for a service without a port. */
+    /** Sets the port, from 0 to 65535. It is required, so use 0 for a service without a port. */
     public Builder port(int value) {
       return setPort(Arguments.uint16("port", value));
     }
 
-    /** Further addresses by tag; none by default. */
+    /** Sets additional addresses, by tag. Default: none. */
     public Builder taggedAddresses(Map<String, HostAndPort> value) {
       return setTaggedAddresses(OrderedMap.copyOf(value));
     }
 
-    /** TCP by default. */
+    /** Sets the transport protocol. Default: TCP. */
     public Builder transport(Transport value) {
       return setTransport(value);
     }
 
-    /** Free-form labels; none by default. */
+    /** Sets the tags, by which clients can filter instances. Default: none. */
     public Builder tags(List<String> value) {
       return setTags(List.copyOf(value));
     }
 
-    /** Free-form labels; none by default. */
+    /** Sets the tags, by which clients can filter instances. Default: none. */
     public Builder tags(String... value) {
       return tags(List.of(value));
     }
 
-    /** Consul's flag of this name; false by default. */
+    /** Sets {@link ServiceInstance#enableTagOverride()}. Default: false. */
     public Builder enableTagOverride(boolean value) {
       return setEnableTagOverride(value);
     }
 
-    /** The contents of the TXT record; empty by default. */
+    /** Sets the contents of the TXT record. Default: none. */
     public Builder attributes(TxtAttributes value) {
       return setAttributes(value);
     }
 
-    /** The contents of the TXT record, as keys with text values. */
+    /** Sets the contents of the TXT record from keys with text values. */
     public Builder attributes(Map<String, String> value) {
       return attributes(TxtAttributes.of(value));
     }
 
-    /** Key-value metadata; none by default. */
+    /** Sets the key-value metadata. Default: none. */
     public Builder meta(Map<String, String> value) {
       return setMeta(OrderedMap.copyOf(value));
     }
 
-    /** Share of the traffic; {@link Weights#DEFAULT} by default. */
+    /** Sets the instance's share of the traffic. Default: {@link Weights#DEFAULT}. */
     public Builder weights(Weights value) {
       return setWeights(value);
     }
 
-    /** The failure domain. An empty text restores the default, an unknown zone. */
+    /** Sets the failure domain. An empty string restores the default, which is an unknown zone. */
     public Builder zone(String value) {
       return setZone(Arguments.unlessEmpty("zone", value));
     }
 
-    /** Drains until this time, truncated to milliseconds; not draining by default. */
+    /** Marks the instance as draining until the given time, which is truncated to milliseconds. */
     public Builder drainingUntil(Instant value) {
       return setDrainingUntil(Optional.of(Arguments.epochMillis("end of draining", value)));
     }
@@ -206,17 +226,19 @@ public abstract class ServiceInstance {
       return setDrainingUntil(Optional.empty());
     }
 
-    /** The time over which the weight ramps up; not negative, and zero by default. */
+    /** Sets the time over which the weight ramps up. It must not be negative. Default: zero. */
     public Builder warmUp(Duration value) {
       return setWarmUp(Arguments.notNegative("warm-up", value));
     }
 
-    /** The start of the warm-up, truncated to milliseconds; by default the time of registration. */
+    /**
+     * Sets the start of the warm-up, truncated to milliseconds. Default: the time of registration.
+     */
     public Builder startedAt(Instant value) {
       return setStartedAt(Optional.of(Arguments.epochMillis("start time", value)));
     }
 
-    /** Last results of health checks that run elsewhere; none by default. */
+    /** Sets the last results of health checks that run elsewhere. Default: none. */
     public Builder checks(List<CheckReport> value) {
       return setChecks(List.copyOf(value));
     }

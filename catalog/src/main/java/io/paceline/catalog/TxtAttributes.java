@@ -22,7 +22,10 @@ public abstract class TxtAttributes {
   /** No attributes: a TXT record with one empty string. */
   public static final TxtAttributes NONE = new AutoValue_TxtAttributes(Bytes.EMPTY);
 
-  /** All strings of a TXT record together, each with its length byte (RFC 6763 section 6.2). */
+  /**
+   * The size limit of all strings of a TXT record, including their length bytes (RFC 6763 section
+   * 6.2).
+   */
   public static final int BYTES_MAX = 8_900;
 
   private static final int STRING_BYTES_MAX = 255;
@@ -33,7 +36,7 @@ public abstract class TxtAttributes {
     Attribute() {}
 
     /**
-     * An attribute without a value: {@code key}.
+     * Creates an attribute without a value, written as {@code key}.
      *
      * @throws IllegalArgumentException if the key is invalid, or the attribute exceeds 255 bytes
      */
@@ -42,7 +45,7 @@ public abstract class TxtAttributes {
     }
 
     /**
-     * An attribute with a value, which may be empty: {@code key=value}.
+     * Creates an attribute that is written as {@code key=value}. The value may be empty.
      *
      * @throws IllegalArgumentException if the key is invalid, or the attribute exceeds 255 bytes
      */
@@ -50,10 +53,10 @@ public abstract class TxtAttributes {
       return checked(key, Optional.of(value));
     }
 
-    /** Printable ASCII without {@code =}. */
+    /** Returns the key, which is printable ASCII without {@code =}. */
     public abstract String key();
 
-    /** Absent for an attribute without {@code =} (RFC 6763 section 6.4). */
+    /** Returns the value, or empty for an attribute without {@code =} (RFC 6763 section 6.4). */
     public abstract Optional<Bytes> value();
 
     private static Attribute checked(String key, Optional<Bytes> value) {
@@ -78,7 +81,8 @@ public abstract class TxtAttributes {
   TxtAttributes() {}
 
   /**
-   * Keeps the first of several attributes whose keys differ in case only (RFC 6763 section 6.4).
+   * Creates the attributes. If several keys differ only in case, the first is kept (RFC 6763
+   * section 6.4).
    *
    * @throws IllegalArgumentException if all together exceed {@link #BYTES_MAX}
    */
@@ -102,7 +106,7 @@ public abstract class TxtAttributes {
     return unique.isEmpty() ? NONE : new AutoValue_TxtAttributes(Bytes.wrap(data.array()));
   }
 
-  /** Attributes with text values, in the map's order of iteration. */
+  /** Returns attributes with text values, in the map's order of iteration. */
   public static TxtAttributes of(Map<String, String> attributes) {
     List<Attribute> entries = new ArrayList<>();
     attributes.forEach((k, v) -> entries.add(Attribute.of(k, Bytes.utf8(v))));
@@ -120,17 +124,17 @@ public abstract class TxtAttributes {
     return strings().stream().map(TxtAttributes::attribute).toList();
   }
 
-  /** Whether there are no attributes. */
+  /** Returns whether there are no attributes. */
   public boolean isEmpty() {
     return data().isEmpty();
   }
 
-  /** Whether the key is there, with or without a value. */
+  /** Returns whether the key is there, with or without a value. */
   public boolean contains(String key) {
     return entries().stream().anyMatch(e -> Names.equal(e.key(), key));
   }
 
-  /** The value of a key as UTF-8 text; absent if the key is missing or has no value. */
+  /** Returns the value of a key as UTF-8 text; absent if the key is missing or has no value. */
   public Optional<String> text(String key) {
     return entries().stream()
         .filter(e -> Names.equal(e.key(), key))
@@ -139,7 +143,10 @@ public abstract class TxtAttributes {
         .map(Bytes::utf8);
   }
 
-  /** The strings of the TXT record: {@code key} or {@code key=value}, each at most 255 bytes. */
+  /**
+   * Returns the strings of the TXT record: {@code key} or {@code key=value}, each at most 255
+   * bytes.
+   */
   public List<Bytes> strings() {
     List<Bytes> strings = new ArrayList<>();
     for (ByteBuffer in = data().asByteBuffer(); in.hasRemaining(); ) {

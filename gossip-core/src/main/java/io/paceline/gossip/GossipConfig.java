@@ -557,7 +557,7 @@ public abstract class GossipConfig {
     public abstract Builder accept(Predicate<Member> value);
 
     /**
-     * Sets a hook that checks the peer's member list during a join, (memberlist: {@code
+     * Sets a hook that checks the peer's member list during a join (memberlist: {@code
      * MergeDelegate}). The restrictions of {@link #accept} apply to it too. A rejection cancels the
      * push/pull, but gossip can still add individual members.
      */

@@ -12,17 +12,17 @@ public abstract class SelectionContext {
 
   SelectionContext() {}
 
-  /** The context of an anonymous caller without locality data. */
+  /** Returns the context of an anonymous caller without locality data. */
   public static SelectionContext at(Instant now) {
     return builder(now).build();
   }
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the defaults. */
   public static Builder builder(Instant now) {
     return new AutoValue_SelectionContext.Builder().now(now).roundTrips(RoundTrips.UNKNOWN);
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
   /** See {@link Builder#now}. */
@@ -46,7 +46,7 @@ public abstract class SelectionContext {
   public abstract static class Builder {
     Builder() {}
 
-    /** The wall-clock time for evaluating drain and warm-up. */
+    /** Sets the wall-clock time for evaluating drain and warm-up. */
     public abstract Builder now(Instant value);
 
     /**
@@ -57,15 +57,15 @@ public abstract class SelectionContext {
       return caller(Arguments.unlessEmpty("caller", value));
     }
 
-    /** The caller's zone. Default, or if empty: unknown. */
+    /** Sets the caller's zone. Default, or if empty: unknown. */
     public Builder zone(String value) {
       return zone(Arguments.unlessEmpty("zone", value));
     }
 
-    /** Estimated round trips from the caller to nodes. Default: unknown. */
+    /** Sets estimated round trips from the caller to nodes. Default: unknown. */
     public abstract Builder roundTrips(RoundTrips value);
 
-    /** An immutable copy of the settings. */
+    /** Builds the context. */
     public abstract SelectionContext build();
 
     abstract Builder caller(Optional<String> value);

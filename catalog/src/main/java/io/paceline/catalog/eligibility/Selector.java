@@ -60,7 +60,10 @@ public final class Selector {
     return select(entries, policy, context, entry -> false);
   }
 
-  /** Selects for a caller that has ejected instances. They count as unhealthy, unless all do. */
+  /**
+   * Selects for a caller that has ejected instances. Those count as unhealthy, unless all instances
+   * are ejected.
+   */
   public static Shares select(
       List<ServiceEntry> entries,
       SelectionPolicy policy,
@@ -184,7 +187,7 @@ public final class Selector {
 
   // Shares.
 
-  /** The part of all work that stays near. */
+  /** Returns the part of all work that stays near. */
   private double nearShare(
       List<ServiceEntry> all, List<ServiceEntry> fit, Predicate<ServiceEntry> isNear) {
     double fitNear = 0;
@@ -247,8 +250,9 @@ public final class Selector {
   // Warm-up.
 
   /**
-   * How far an instance's weight has ramped up after its start, from 1 to {@link #WARM_UP_STEPS}. A
-   * JVM that receives its full share immediately compiles under load and responds slowly.
+   * Returns how far an instance's weight has ramped up after its start, from 1 to {@link
+   * #WARM_UP_STEPS}. A JVM that receives its full share immediately compiles under load and
+   * responds slowly.
    *
    * <p>The start time comes from the owner's wall clock, the current time from the reader's. Clock
    * skew below the warm-up time shortens or lengthens the ramp by that much. A start further in the

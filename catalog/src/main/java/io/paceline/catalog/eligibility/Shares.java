@@ -38,7 +38,7 @@ public final class Shares {
     this.validUntilEpochMillis = validUntilEpochMillis;
   }
 
-  /** The instances at these ascending indexes, with their shares in the same proportion. */
+  /** Returns the instances at these ascending indexes, with their shares in the same proportion. */
   public Shares only(int[] indexes) {
     return new Shares(
         Arrays.stream(indexes).mapToObj(entries::get).toList(),
@@ -55,12 +55,12 @@ public final class Shares {
     return sums;
   }
 
-  /** The near instances, then the far ones, each group in the order of the view. */
+  /** Returns the near instances, then the far ones, each group in the order of the view. */
   public List<ServiceEntry> entries() {
     return entries;
   }
 
-  /** The number of instances. */
+  /** Returns the number of instances. */
   public int size() {
     return entries.size();
   }
@@ -70,12 +70,12 @@ public final class Shares {
     return entries.isEmpty();
   }
 
-  /** How many of the first {@link #entries} are near; without a locality, all are. */
+  /** Returns how many of the first {@link #entries} are near; without a locality, all are. */
   int near() {
     return near;
   }
 
-  /** The part of all work that an instance should get, above 0 and up to 1. */
+  /** Returns the part of all work that an instance should get, above 0 and up to 1. */
   public double share(int index) {
     double below = index == 0 ? 0 : cumulative[index - 1];
     return (cumulative[index] - below) / total();
@@ -90,8 +90,8 @@ public final class Shares {
   }
 
   /**
-   * Distinct instances in weighted random order, to be tried in sequence. An instance with twice
-   * the share is twice as likely to be first [1].
+   * Returns distinct instances in weighted random order, to be tried in sequence. An instance with
+   * twice the share is twice as likely to be first [1].
    *
    * <p>[1] P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information
    * Processing Letters 97(5), 2006.
@@ -113,7 +113,9 @@ public final class Shares {
     return uniform;
   }
 
-  /** The instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive). */
+  /**
+   * Returns the instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive).
+   */
   public int at(double point) {
     if (uniform) {
       return (int) (point * size());
@@ -123,9 +125,9 @@ public final class Shares {
   }
 
   /**
-   * The instance that a key belongs to: the one with the highest score (rendezvous hashing [1] with
-   * weights [2]). Adding or removing an instance moves only its own keys, and all callers agree
-   * without coordination.
+   * Returns the instance that a key belongs to: the one with the highest score (rendezvous hashing
+   * [1] with weights [2]). Adding or removing an instance moves only its own keys, and all callers
+   * agree without coordination.
    *
    * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
    * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",

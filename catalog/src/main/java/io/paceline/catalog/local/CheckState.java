@@ -27,7 +27,7 @@ final class CheckState {
   }
 
   /**
-   * The result of a check before its first run.
+   * Returns the result of a check before its first run.
    *
    * @param before the result of the check that it replaces, if any
    */

@@ -13,8 +13,8 @@ public record CheckTimes(long epochMillis, long validMillis, long criticalMillis
   private static final long CORRECTION_MILLIS_MAX = 1_000;
 
   /**
-   * The times at a later moment. If the clock was set back, the downtime is unknown: the result no
-   * longer counts, but no deregistration comes closer.
+   * Returns the times at a later moment. If the clock was set back, the downtime is unknown: the
+   * result no longer counts, but no deregistration comes closer.
    */
   CheckTimes at(long nowMillis) {
     long passed = nowMillis - epochMillis;

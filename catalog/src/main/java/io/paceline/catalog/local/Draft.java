@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/** Collects what one change does to the services, which it leaves as they are. */
+/** Collects the effects of one change, without modifying the registry's services. */
 final class Draft implements RegistryDraft {
   private final String nodeName;
   private final LongSupplier epochMillis;
   private final Consumer<ServiceInstance> validator;
   private final ServiceTable before;
 
-  /** Empty for a service that was removed. */
+  /** The changed services, with an empty value for one that was removed. */
   private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
 
   private Origin origin = Origin.JAVA;
@@ -125,7 +125,7 @@ final class Draft implements RegistryDraft {
     put(base.with(described, checks));
   }
 
-  /** Validates an instance, which must claim no role, and marks it with its true origin. */
+  /** Rejects an instance that sets reserved metadata, and otherwise marks it with its origin. */
   private ServiceInstance admit(Origin from, ServiceInstance instance) {
     instance.externalNode().ifPresent(MemberNode::requireNoRole);
     ServiceInstance marked = from.kind().mark(instance);

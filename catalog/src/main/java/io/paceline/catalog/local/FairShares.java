@@ -84,7 +84,7 @@ final class FairShares {
     }
   }
 
-  /** What a record takes once its checks have outputs and it is in maintenance. */
+  /** Returns the size of a record with the outputs of its checks, and in maintenance. */
   private static long charge(LocalService service) {
     ServiceInstance instance = service.instance();
     ServiceInstance regular = service.withoutMaintenance().instance();

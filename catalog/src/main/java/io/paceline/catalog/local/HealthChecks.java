@@ -90,7 +90,7 @@ final class HealthChecks {
     return started == null ? Map.of() : started.checks();
   }
 
-  /** The running checks that a service may keep: none if its ID had another owner. */
+  /** Returns the running checks that a service may keep: none if its ID had another owner. */
   private Map<String, RunningCheck> continuedBy(LocalService service) {
     Started started = byService.get(service.key());
     return started != null && started.service().isContinuedBy(service)
@@ -140,7 +140,7 @@ final class HealthChecks {
     return started;
   }
 
-  /** A service with the present times of its checks, which need not have started yet. */
+  /** Returns a service with the present times of its checks, which need not have started yet. */
   StoredService toStore(LocalService service, long epochMillis) {
     Map<String, RunningCheck> started = continuedBy(service);
     Map<String, CheckTimes> times = new HashMap<>();

@@ -97,13 +97,13 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private final List<Supplier<CompletableFuture<Acknowledgements>>> acknowledgers =
       new CopyOnWriteArrayList<>();
 
-  /** Calls that {@link #close} has to fail: the timer drops its queue. */
+  /** The pending calls. {@link #close} has to fail them, because the timer drops its queue. */
   private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
 
   /** Critical services whose removal is queued. While the disk hangs, it is not queued again. */
   private final Set<String> deregistering = ConcurrentHashMap.newKeySet();
 
-  /** Replaced by the timer's thread, read by any. */
+  /** The current state. The timer's thread replaces it, and any thread may read it. */
   private volatile RegistryState state = RegistryState.EMPTY;
 
   private volatile Shown shown = new Shown(RegistryState.EMPTY, List.of());
@@ -136,7 +136,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       new AtomicReference<>();
 
   /**
-   * An empty registry.
+   * Returns an empty registry.
    *
    * @param prober runs the network checks; the registry closes it
    */
@@ -696,6 +696,6 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       RegistryState next,
       boolean withResults) {}
 
-  /** Cached, because each health query reads it. */
+  /** The services as readers see them. They are cached, because each health query reads them. */
   private record Shown(RegistryState state, List<ServiceInstance> services) {}
 }

@@ -49,7 +49,7 @@ record LocalService(
         false);
   }
 
-  /** A node without checks. */
+  /** Returns a node without checks. */
   static LocalService node() {
     return new LocalService(
         NODE,
@@ -91,7 +91,7 @@ record LocalService(
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
   }
 
-  /** The instance without what must not outlast this process. */
+  /** Returns the instance to store, without the state that must end with this process. */
   ServiceInstance storedInstance() {
     return restarting ? instance.toBuilder().notDraining().build() : instance;
   }
@@ -99,8 +99,8 @@ record LocalService(
   // Checks that run here.
 
   /**
-   * A copy with this description and these checks. A check that replaces another inherits its
-   * result.
+   * Returns a copy with this description and these checks. A check that replaces another inherits
+   * its result.
    *
    * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
    *     check
@@ -158,13 +158,13 @@ record LocalService(
         .sum();
   }
 
-  /** The result of a local check, or of its replacement. */
+  /** Returns the result of a local check, or of its replacement. */
   CheckReport result(HealthCheck check) {
     boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
   }
 
-  /** A copy with the latest results of its checks. */
+  /** Returns a copy with the latest results of its checks. */
   LocalService withResultsOf(LocalService latest) {
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {
@@ -188,7 +188,7 @@ record LocalService(
 
   // Maintenance.
 
-  /** A copy in maintenance mode, represented by a critical check as in Consul. */
+  /** Returns a copy in maintenance mode, represented by a critical check as in Consul. */
   LocalService inMaintenance(String reason) {
     String what = isNode() ? "Node" : "Service";
     String noReason =

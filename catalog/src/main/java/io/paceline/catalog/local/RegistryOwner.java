@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  */
 public interface RegistryOwner {
   /**
-   * The catalog in which alias checks find the instances of other nodes. Its snapshots must contain
-   * all services. Not called before there is such a check.
+   * Returns the catalog in which alias checks find the instances of other nodes. Its snapshots must
+   * contain all services. Not called before there is such a check.
    */
   ServiceCatalog catalog();
 
@@ -52,7 +52,7 @@ public interface RegistryOwner {
    */
   CompletableFuture<Void> publishStored(List<ServiceInstance> services);
 
-  /** The exception for changes after the registry is closed. */
+  /** Returns the exception for changes after the registry is closed. */
   default IllegalStateException closed() {
     return new IllegalStateException("the node is closed");
   }

@@ -99,12 +99,12 @@ record RegistryState(
     return node == null ? List.of() : node.instance().checks();
   }
 
-  /** All services as readers see them: with the checks and the drain of their node. */
+  /** Returns all services as readers see them: with the checks and the drain of their node. */
   List<ServiceInstance> shown() {
     return shown(List.of(RegisteredService.NODE));
   }
 
-  /** The existing services with these ids; all services if the ids include the node. */
+  /** Returns the existing services with these ids; all services if the ids include the node. */
   List<ServiceInstance> shown(Collection<String> ids) {
     List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
     Stream<LocalService> wanted =
@@ -136,7 +136,7 @@ record RegistryState(
     return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
   }
 
-  /** The ids that have no service. */
+  /** Returns the ids that have no service. */
   List<String> removed(Collection<String> ids) {
     return ids.stream().filter(id -> !id.isEmpty() && services.get(id) == null).toList();
   }

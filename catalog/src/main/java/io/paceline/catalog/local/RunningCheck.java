@@ -185,7 +185,9 @@ final class RunningCheck {
 
   // Expiry.
 
-  /** How long a result counts. Two intervals cover the jitter, and a run that was skipped. */
+  /**
+   * Returns how long a result counts. Two intervals cover the jitter, and a run that was skipped.
+   */
   private static long validityNanos(HealthCheck check) {
     Duration validity =
         check.isTtl()
@@ -221,21 +223,21 @@ final class RunningCheck {
     }
   }
 
-  /** The output of a TTL check that has expired. */
+  /** Returns the output of a TTL check that has expired. */
   static String ttlExpired(String lastOutput) {
     return lastOutput.isEmpty()
         ? EXPIRED
         : EXPIRED + " (last output before timeout follows): " + lastOutput;
   }
 
-  /** The times for a write that begins now. */
+  /** Returns the times for a write that begins now. */
   CheckTimes timesToStore(long epochMillis) {
     long now = timer.nanoTime();
     storedExpiresAtNanos = expiresAtNanos;
     return times(check, epochMillis, expiresAtNanos - now, now - criticalSinceNanos);
   }
 
-  /** The times of a check that starts after the write. */
+  /** Returns the times of a check that starts after the write. */
   static CheckTimes initialTimes(HealthCheck check, long epochMillis) {
     return times(check, epochMillis, validityNanos(check), 0);
   }
@@ -325,7 +327,7 @@ final class RunningCheck {
     timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
   }
 
-  /** The result of a run that has ended. Any failure is critical. */
+  /** Returns the result of a run that has ended. Any failure is critical. */
   private CheckResult resultOf(Future<CheckResult> run) {
     try {
       return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
@@ -337,7 +339,7 @@ final class RunningCheck {
     }
   }
 
-  /** The exception's message, or its class name if it has none. */
+  /** Returns the exception's message, or its class name if it has none. */
   private static String reason(Throwable e) {
     String message = e.getMessage();
     return message == null ? e.getClass().getSimpleName() : message;

@@ -37,8 +37,8 @@ public record StoredService(
   }
 
   /**
-   * The service after the downtime. A result is critical if it has expired meanwhile, or if its
-   * check could not be stored. Results of checks that run elsewhere stay.
+   * Returns the service after the downtime. A result is critical if it has expired meanwhile, or if
+   * its check could not be stored. Results of checks that run elsewhere stay.
    */
   StoredService at(long nowMillis) {
     ServiceInstance.Builder now = instance.toBuilder();

@@ -52,7 +52,7 @@ public final class CallAttempt implements AutoCloseable {
 
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(50);
 
-  /** Exceptions can have a cycle of causes. */
+  /** Limits the search through an exception's causes, which may form a cycle. */
   private static final int CAUSES_MAX = 8;
 
   private final Chosen chosen;
@@ -83,7 +83,7 @@ public final class CallAttempt implements AutoCloseable {
     this.previous = previous;
   }
 
-  /** The instance to call. */
+  /** Returns the instance to call. */
   public ServiceEntry entry() {
     return chosen.entry();
   }
@@ -244,7 +244,7 @@ public final class CallAttempt implements AutoCloseable {
     return takeSuccessor().or(() -> chosen.chooser().retry(this, chosen.routing()));
   }
 
-  /** Whether this attempt or an earlier one of the call went to the instance. */
+  /** Returns whether this attempt or an earlier one of the call went to the instance. */
   boolean hasTried(ServiceEntry instance) {
     Identity identity = Identity.of(instance);
     for (CallAttempt attempt = this; attempt != null; attempt = attempt.previous) {
@@ -309,7 +309,10 @@ public final class CallAttempt implements AutoCloseable {
     }
   }
 
-  /** The report comes first: only the ejection makes the instances of another zone eligible. */
+  /**
+   * Gives the attempt up if it can be retried. The failure is reported first, because only the
+   * ejection makes the instances of another zone eligible.
+   */
   private void giveUpIfReplaceable() {
     report(CallOutcome.CONNECT_FAILURE);
     reserveRetry().filter(next -> !giveUp(next)).ifPresent(CallAttempt::close);

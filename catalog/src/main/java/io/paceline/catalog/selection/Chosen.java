@@ -8,7 +8,7 @@ import java.util.Optional;
  * for each instance. Safe for use by many threads.
  */
 public final class Chosen {
-  /** Made once, so that choosing allocates nothing. */
+  /** This object as an optional. It is cached, so that choosing allocates nothing. */
   final Optional<Chosen> present = Optional.of(this);
 
   private final ServiceChooser chooser;
@@ -39,7 +39,7 @@ public final class Chosen {
     this.routing = routing;
   }
 
-  /** The instance. */
+  /** Returns the instance. */
   public ServiceEntry entry() {
     return entry;
   }

@@ -15,7 +15,10 @@ final class Ejection {
   /** The failures in a row that eject an instance of a service that otherwise has none. */
   private static final int FAILURES_MIN = 5;
 
-  /** How many times as long as a harmless run of failures a further one may be. */
+  /**
+   * How much longer than the longest harmless run of failures a run must be to eject an instance,
+   * as a factor.
+   */
   private static final int RUN_MARGIN = 4;
 
   private static final long NANOS_MIN = SECONDS.toNanos(5);

@@ -27,10 +27,10 @@ final class InstanceLoad {
    * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */
 
-  /** Shares of failed calls that differ by less than this are alike. */
+  /** The difference between two error rates that is ignored. */
   private static final double ERROR_TOLERANCE = 0.01;
 
-  /** A little more than one error is excused. */
+  /** How many errors are ignored, so that a single one proves nothing. */
   private static final double ERROR_ALLOWANCE = 1.2;
 
   /**
@@ -39,13 +39,16 @@ final class InstanceLoad {
    */
   private static final double NO_RESPONSE_WEIGHT = 4;
 
-  /** Calls that take up to 30 % longer are alike. */
+  /** The difference in duration that is ignored: calls may take up to 30 % longer. */
   private static final double DURATION_TOLERANCE = Math.log(1.3);
 
-  /** One call that takes 150 times as long is excused, such as the first call to a JVM. */
+  /** Ignores one call that takes 150 times as long as usual, such as the first call to a JVM. */
   private static final double DURATION_ALLOWANCE = Math.log(150);
 
-  /** Bounded, so that one long poll does not keep calls away while the others are overloaded. */
+  /**
+   * Limits the silence factor, so that one long poll does not keep calls away from an instance
+   * while the others are overloaded.
+   */
   private static final double SILENCE_FACTOR_MAX = 1_000;
 
   /**
@@ -54,7 +57,7 @@ final class InstanceLoad {
    */
   private static final double ERROR_HOLD = 2;
 
-  /** What an observation is about. An instance that has restarted differs in one of these. */
+  /** Identifies the instance that was observed. After a restart, at least one component differs. */
   record Identity(
       String datacenter,
       String node,
@@ -108,21 +111,21 @@ final class InstanceLoad {
     return calls * errorFactor() * durationFactor() * silenceFactor(nowNanos);
   }
 
-  /** How many times as often as the service's calls this instance's calls fail. */
+  /** Returns how many times as often as the service's calls this instance's calls fail. */
   private double errorFactor() {
     double excess =
         errors.excessOver(baseline.errors, baseline.age(), ERROR_TOLERANCE, ERROR_ALLOWANCE);
     return 1 + excess / (baseline.errors.mean() + ERROR_TOLERANCE);
   }
 
-  /** How many times as long as the service's calls this instance's calls take. */
+  /** Returns how many times as long as the service's calls this instance's calls take. */
   private double durationFactor() {
     return Math.exp(
         durations.excessOver(
             baseline.durations, baseline.age(), DURATION_TOLERANCE, DURATION_ALLOWANCE));
   }
 
-  /** How many times as long as a long call this instance has owed a response. */
+  /** Returns how many times as long as a long call this instance has owed a response. */
   private double silenceFactor(long nowNanos) {
     if (!isSilent || outstanding == 0) {
       return 1;

@@ -44,7 +44,7 @@ public final class NoInstanceException extends ConnectException {
             + " registered)");
   }
 
-  /** Why there was no instance. */
+  /** Returns why there was no instance. */
   public Reason reason() {
     return reason;
   }

@@ -23,7 +23,7 @@ public final class Routing {
   /** No key and no filter: the chooser's strategy picks among all eligible instances. */
   public static final Routing DEFAULT = new Routing("", null, null);
 
-  /** Empty if there is none. */
+  /** The hash key, or an empty string if there is none. */
   final String key;
 
   final @Nullable Predicate<ServiceEntry> required;

@@ -147,7 +147,9 @@ public final class ServiceChooser {
    * @param datacenter the linked one; null for the local catalog
    */
   private record Origin(@Nullable String datacenter, ServiceView view) {
-    /** Whether the source has lost the service. Another source's outage keeps no instance. */
+    /**
+     * Returns whether the source has lost the service. Another source's outage keeps no instance.
+     */
     boolean isUnknownIn(CatalogSnapshot snapshot) {
       if (datacenter == null) {
         return snapshot.service(view.service()).isUnknown();
@@ -158,7 +160,10 @@ public final class ServiceChooser {
           .orElse(!snapshot.remotesFreshness().isCurrent());
     }
 
-    /** A crash makes a service unknown too, but its instances were hidden on purpose. */
+    /**
+     * Removes the instances of crashed members. A crash makes a service unknown too, but those
+     * instances must not be kept.
+     */
     Origin withoutCrashed(CatalogSnapshot snapshot) {
       if (datacenter != null) {
         return this;
@@ -205,7 +210,7 @@ public final class ServiceChooser {
     catalog.load(service);
   }
 
-  /** A builder that defaults to the least-loaded strategy and the default policy. */
+  /** Returns a builder that defaults to the least-loaded strategy and the default policy. */
   public static Builder builder(ServiceCatalog catalog, String service) {
     return new Builder(catalog, service);
   }
@@ -281,8 +286,8 @@ public final class ServiceChooser {
   }
 
   /**
-   * An instance for the next request; absent if none is eligible or known: see {@link
-   * Selection#isUnknown}.
+   * Chooses an instance for the next request. The result is empty if none is eligible or known; see
+   * {@link Selection#isUnknown}.
    */
   public Optional<Chosen> choose() {
     return choose(Routing.DEFAULT);
@@ -412,7 +417,10 @@ public final class ServiceChooser {
     }
   }
 
-  /** The currently eligible instances that are not ejected, their shares and their freshness. */
+  /**
+   * Returns the currently eligible instances that are not ejected, their shares and their
+   * freshness.
+   */
   public Selection selection() {
     return state().unfiltered.selection;
   }
@@ -429,9 +437,9 @@ public final class ServiceChooser {
   }
 
   /**
-   * How long a host may take to accept a connection before it counts as silent; zero if hosts are
-   * not probed. The local default is the Connection Attempt Delay of RFC 8305. A linked datacenter
-   * may be on another continent.
+   * Returns how long a host may take to accept a connection before it counts as silent; zero if
+   * hosts are not probed. The local default is the Connection Attempt Delay of RFC 8305. A linked
+   * datacenter may be on another continent.
    */
   Duration probeTimeout(ServiceEntry entry) {
     if (settings.probeTimeout != null) {
@@ -570,7 +578,7 @@ public final class ServiceChooser {
             || settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos);
   }
 
-  /** One thread at a time, so that no load is forgotten. */
+  /** Rebuilds the state. Only one thread does so at a time, so that no observations are lost. */
   private synchronized State renew(Origin shown, Freshness anywhere, CatalogSnapshot snapshot) {
     State last = state;
     if (last != null && isCurrent(last, shown.view, anywhere, snapshot)) {
@@ -725,7 +733,7 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** Which instances are eligible and near; {@link SelectionPolicy#DEFAULT} by default. */
+    /** Sets which instances are eligible and near. Default: {@link SelectionPolicy#DEFAULT}. */
     public Builder policy(SelectionPolicy value) {
       policy = requireNonNull(value, "policy");
       return this;
@@ -784,7 +792,7 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** Decides which subset of a large service is this caller's; empty by default. */
+    /** Sets the caller's name, which determines its subset of a large service. Default: empty. */
     public Builder caller(String value) {
       caller = requireNonNull(value, "caller");
       return this;
@@ -800,7 +808,7 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** For {@link Locality#SHORTEST_ROUND_TRIP}; unknown by default. */
+    /** Sets the estimates that {@link Locality#SHORTEST_ROUND_TRIP} uses. Default: unknown. */
     public Builder roundTrips(RoundTrips value) {
       roundTrips = requireNonNull(value, "roundTrips");
       return this;

@@ -32,7 +32,7 @@ public final class ServiceHosts {
 
   private static final Pattern HOST = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
 
-  /** Each begins with a dot. The longest comes first. */
+  /** The domains, each with a leading dot, and the longest first. */
   private final String[] suffixes;
 
   private final Map<String, String> aliases;

@@ -36,12 +36,17 @@ public final class Strategy {
     return rule.choose(shares, turn, loads, nowNanos);
   }
 
-  /** Weighted round robin: in any sequence of choices, each instance stays close to its share. */
+  /**
+   * Returns a weighted round robin. In any sequence of choices, each instance stays close to its
+   * share.
+   */
   public static Strategy roundRobin() {
     return new Strategy((shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares));
   }
 
-  /** Weighted random selection. Best for callers that make few calls. */
+  /**
+   * Returns a strategy that picks at random, by weight. It is best for callers that make few calls.
+   */
   public static Strategy randomWeighted() {
     return randomWeighted(ThreadLocalRandom::current);
   }
@@ -51,9 +56,9 @@ public final class Strategy {
   }
 
   /**
-   * A round robin in which an instance loses its turn to a better one. An instance is worse if it
-   * has more outstanding calls, if it has stopped responding, or if it is clearly slower or has
-   * clearly more errors than the others. Without such evidence, this is {@link #roundRobin}. It
+   * Returns a round robin in which an instance loses its turn to a better one. An instance is worse
+   * if it has more outstanding calls, if it has stopped responding, or if it is clearly slower or
+   * has clearly more errors than the others. Without such evidence, this is {@link #roundRobin}. It
    * knows only the calls that are reported; see {@link Chosen#begin}.
    */
   public static Strategy leastLoaded() {

@@ -18,7 +18,7 @@ public abstract class ClientLimits {
 
   ClientLimits() {}
 
-  /** A builder with the defaults. */
+  /** Returns a builder with the defaults. */
   public static Builder builder() {
     return new AutoValue_ClientLimits.Builder()
         .responsesPerSecond(1_000)
@@ -27,28 +27,31 @@ public abstract class ClientLimits {
         .connectionsMax(connectionsForHeap());
   }
 
-  /** A builder with these settings. */
+  /** Returns a builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The rate limit per event loop for one network: a /24 of IPv4 or a /56 of IPv6. */
+  /** Returns the rate limit per event loop for one network: a /24 of IPv4 or a /56 of IPv6. */
   public abstract int responsesPerSecond();
 
-  /** Beyond the rate limit, every n-th response is truncated and the others are dropped. */
+  /**
+   * Returns n, where every n-th response beyond the rate limit is truncated and the others are
+   * dropped.
+   */
   public abstract int slip();
 
   /**
-   * A TCP connection is closed after this time without a complete query or progress in reading a
+   * Returns how long a TCP connection stays open without a complete query or progress in reading a
    * response (RFC 7766 section 6.2.3).
    */
   public abstract Duration idleTimeout();
 
   /**
-   * The total limit of TCP connections; at a limit, a new one replaces the one that has been idle
-   * longest.
+   * Returns the limit on all TCP connections. At the limit, a new one replaces the one that has
+   * been idle longest.
    */
   public abstract int connectionsMax();
 
-  /** The limit of TCP connections per client address. */
+  /** Returns the limit of TCP connections per client address. */
   public int connectionsPerAddressMax() {
     return configuredPerAddressMax().orElse(Math.max(1, connectionsMax() / 4));
   }
@@ -60,7 +63,7 @@ public abstract class ClientLimits {
         Math.max(64, Math.min(4_096, HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION));
   }
 
-  /** The rules for connections with and without TLS. */
+  /** Validates the limits that connections with and without TLS have in common. */
   static void requireValid(Duration idleTimeout, int connectionsMax) {
     Arguments.require(
         idleTimeout.compareTo(Duration.ofHours(1)) <= 0
@@ -71,30 +74,38 @@ public abstract class ClientLimits {
     Arguments.positive("TCP connections", connectionsMax);
   }
 
-  /** {@link #build} checks the values. Not thread-safe. */
+  /**
+   * A builder for {@link ClientLimits}. Values are validated by {@link #build}. Not thread-safe.
+   */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
     /**
-     * The rate limit, positive; {@link Integer#MAX_VALUE} disables it. Lowering it sends busy
-     * clients without cookies to TCP. Default: 1,000.
+     * Sets the rate limit, which must be positive; {@link Integer#MAX_VALUE} disables it. Lowering
+     * it sends busy clients without cookies to TCP. Default: 1,000.
      */
     public abstract Builder responsesPerSecond(int value);
 
     /**
-     * BIND's {@code slip}: 0 drops all excess responses, n truncates every n-th. Default: 1, so
-     * real clients retry over TCP, and a victim receives no more bytes than the attacker sends.
+     * Sets BIND's {@code slip}: 0 drops all excess responses, n truncates every n-th. Default: 1,
+     * so real clients retry over TCP, and a victim receives no more bytes than the attacker sends.
      */
     public abstract Builder slip(int value);
 
-    /** The idle timeout of TCP connections, 1 ms to 1 h. Default: 10 s. */
+    /** Sets the idle timeout of TCP connections, from 1 ms to 1 h. Default: 10 s. */
     public abstract Builder idleTimeout(Duration value);
 
-    /** Positive. Default: one connection for each 256 KiB of heap, from 64 to 4,096. */
+    /**
+     * Sets the limit on all TCP connections, which must be positive. Default: one connection for
+     * each 256 KiB of heap, from 64 to 4,096.
+     */
     public abstract Builder connectionsMax(int value);
 
-    /** Positive. Default: a quarter of {@link #connectionsMax}. */
+    /**
+     * Sets the limit on the connections of one client address, which must be positive. Default: a
+     * quarter of {@link #connectionsMax}.
+     */
     public Builder connectionsPerAddressMax(int value) {
       return configuredPerAddressMax(value);
     }
@@ -102,7 +113,7 @@ public abstract class ClientLimits {
     abstract Builder configuredPerAddressMax(int value);
 
     /**
-     * The immutable settings.
+     * Builds the settings.
      *
      * @throws IllegalArgumentException naming the invalid setting and its rule
      */

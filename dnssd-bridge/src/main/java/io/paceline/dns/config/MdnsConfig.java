@@ -16,7 +16,10 @@ public abstract class MdnsConfig {
   private static final Pattern LABEL =
       Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
 
-  /** Wider than RFC 6335 section 5.1: devices use longer names, and underscores. */
+  /**
+   * The syntax of a service type. It is wider than RFC 6335 section 5.1, because devices use longer
+   * names and underscores.
+   */
   private static final Pattern TYPE = Pattern.compile("_[a-z0-9][a-z0-9_-]{0,61}\\._(tcp|udp)");
 
   MdnsConfig() {}

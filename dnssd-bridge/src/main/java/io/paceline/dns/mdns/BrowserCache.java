@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("serial") // JmDNS's cache is a map, but is never serialized
 final class BrowserCache extends DNSCache {
-  /** Eight records for each instance. */
+  /** The limit on records, which allows eight for each instance. */
   static final int RECORDS_MAX = 8 * Browser.INSTANCES_MAX;
 
   private final List<String> types;

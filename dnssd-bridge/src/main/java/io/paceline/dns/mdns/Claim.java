@@ -19,7 +19,7 @@ final class Claim {
   private static final int ANNOUNCEMENTS = 2;
   private static final int ANNOUNCE_INTERVAL_MILLIS = 1_000;
 
-  /** Section 8.4: ten updates a minute. */
+  /** Limits the updates to ten a minute (section 8.4). */
   private final RateWindow updates = new RateWindow(10, 60_000);
 
   private Publication publication;

@@ -78,7 +78,7 @@ public final class LinkMembers implements AutoCloseable {
         new Publication(instance, records));
   }
 
-  /** The address that is published. */
+  /** Returns the address that is published. */
   public InetSocketAddress self() {
     return self;
   }

@@ -66,7 +66,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     this.receiver = receiver;
   }
 
-  /** The addresses that are bound; empty while the interface is unusable. */
+  /** Returns the addresses that are bound; empty while the interface is unusable. */
   List<LinkAddress> addresses() {
     return List.copyOf(byAddress.keySet());
   }
@@ -138,7 +138,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     return new InetSocketAddress(group, MdnsMessage.PORT);
   }
 
-  /** An unbound socket for an address of this host, or for a group. */
+  /** Returns an unbound socket for an address of this host, or for a group. */
   private DatagramChannel open(InetAddress address) throws IOException {
     boolean ipv4 = address instanceof Inet4Address;
     DatagramChannel channel =

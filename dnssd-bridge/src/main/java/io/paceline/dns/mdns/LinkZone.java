@@ -55,7 +55,7 @@ final class LinkZone {
     return group.equals(byRecord.get(group.first()));
   }
 
-  /** The matching records, or an NSEC record if the name is ours and lacks the type. */
+  /** Returns the matching records, or an NSEC record if the name is ours and lacks the type. */
   List<RecordGroup> answers(Name name, int type) {
     List<RecordGroup> answers = new ArrayList<>();
     for (RecordGroup group : byName.getOrDefault(name, List.of())) {

@@ -115,7 +115,7 @@ record MdnsMessage(
     return (flags & flag) != 0;
   }
 
-  /** The records that a query does not want to receive again (section 7.1). */
+  /** Returns the records that a query does not want to receive again (section 7.1). */
   Set<LinkRecord> knownAnswers() {
     Set<LinkRecord> known = new HashSet<>();
     for (Entry entry : entries) {
@@ -126,7 +126,9 @@ record MdnsMessage(
     return known;
   }
 
-  /** The records that a probe proposes, by name; empty for any other query (section 8.2). */
+  /**
+   * Returns the records that a probe proposes, by name; empty for any other query (section 8.2).
+   */
   Map<Name, List<LinkRecord>> proposals() {
     Map<Name, List<LinkRecord>> proposals = new LinkedHashMap<>();
     for (Entry entry : entries) {

@@ -47,7 +47,7 @@ final class MemberQuery {
     found.add(HostAndPort.of(self.getAddress().getHostAddress(), self.getPort()));
   }
 
-  /** Blocks for half a second. */
+  /** Sends the query, and blocks for half a second to collect the responses. */
   List<HostAndPort> run() throws IOException {
     NetworkInterface device = NetworkInterface.getByInetAddress(self.getAddress());
     if (device == null) {

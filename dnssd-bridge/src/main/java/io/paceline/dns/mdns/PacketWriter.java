@@ -20,7 +20,7 @@ final class PacketWriter {
   enum Kind {
     PROBE,
     RESPONSE,
-    /** RFC 6762 section 10.1. */
+    /** A response that withdraws records (RFC 6762 section 10.1). */
     GOODBYE,
     /** For a conventional resolver (section 6.7). */
     LEGACY
@@ -71,7 +71,10 @@ final class PacketWriter {
     return packets;
   }
 
-  /** The next probes for some names. All records of one name are in one packet (section 8.2). */
+  /**
+   * Returns the next probes for some names. All records of one name are in one packet (section
+   * 8.2).
+   */
   static List<byte[]> probes(List<Claim> claims, int bytesMax) {
     PacketWriter packet = new PacketWriter(Kind.PROBE, bytesMax);
     claims.forEach(claim -> packet.add(claim.nextProbe()));
@@ -87,7 +90,7 @@ final class PacketWriter {
     return packets;
   }
 
-  /** A conventional response; empty if not even the questions fit. */
+  /** Returns a conventional response; empty if not even the questions fit. */
   static Optional<byte[]> legacy(
       MdnsMessage query, List<RecordGroup> answers, Set<RecordGroup> additional, int bytesMax) {
     boolean edns = query.ednsBytes() > 0;

@@ -82,13 +82,13 @@ final class Publications {
     config.publish().stream().distinct().map(catalog).forEach(this::addAll);
   }
 
-  /** The configured host name, or one derived from the node's name. */
+  /** Returns the configured host name, or one derived from the node's name. */
   static Name hostName(MdnsConfig config, String node) {
     String label = config.hostName().orElse(defaultHost(node));
     return requireNonNull(Labels.prepend(label, Publication.LOCAL));
   }
 
-  /** The first label of a node's host name, unless it configures one. */
+  /** Returns the first label of a node's host name, unless it configures one. */
   static String defaultHost(String node) {
     String legal = (HOST_PREFIX + node).replaceAll("[^a-zA-Z0-9-]", "-");
     return legal.substring(0, Math.min(Labels.BYTES_MAX, legal.length())).replaceAll("-+$", "");
@@ -98,7 +98,7 @@ final class Publications {
     return Stream.concat(hosts.values().stream(), instances.values().stream()).toList();
   }
 
-  /** Why an instance cannot be published, by its ID. */
+  /** Returns why an instance cannot be published, by its ID. */
   Map<String, String> rejected() {
     return rejected;
   }

@@ -21,7 +21,10 @@ final class QuerySchedule<Q> {
 
   private final Map<Q, Repetition> asked = new HashMap<>();
 
-  /** The open questions to ask now, in their order. Those that are no longer open are forgotten. */
+  /**
+   * Returns the open questions to ask now, in their order. Those that are no longer open are
+   * forgotten.
+   */
   List<Q> due(long now, Set<Q> open) {
     asked.keySet().retainAll(open);
     List<Q> due = new ArrayList<>();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the local member is cut off from its cluster, or its peers are really dead (rule
- * F4). Both look like a series of failures, but a member that is cut off must keep its peers'
- * instances instead of dropping them. This class only observes, and sends nothing.
+ * F4). Both look like a series of failures, but a member that is cut off must not report its peers'
+ * services as absent. This class only observes, and sends nothing.
  *
  * <p>When a peer is declared dead, the detector examines the period since that peer became suspect.
  * The member is isolated if, in that period, it has heard from fewer peers than it has lost, or

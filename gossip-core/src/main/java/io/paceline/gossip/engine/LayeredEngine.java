@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 public final class LayeredEngine implements GossipEngine {
 
   /**
-   * Direct and indirect pings of one packet. Peers send one; a full packet would cause hundreds of
-   * acks.
+   * The limit on direct and indirect pings in one packet. Peers send one, and a packet full of them
+   * would cause hundreds of acks.
    */
   private static final int PINGS_MAX = 16;
 
@@ -184,8 +184,8 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   /**
-   * The messages of a packet, without the pings beyond the limit. Reports those that come from
-   * another address than they name.
+   * Returns the messages of a packet, without the pings beyond the limit. Reports those that come
+   * from another address than they name.
    */
   private List<Message> limitPings(PeerAddress from, List<Message> parts) {
     List<Message> accepted = new ArrayList<>(parts.size());

@@ -3,7 +3,9 @@ package io.paceline.gossip.engine;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.message.PeerAddress;
 
-/** How much the fact that a seed lists an address says about that address. */
+/**
+ * The kind of a seed, which decides how far its addresses can be trusted to belong to this cluster.
+ */
 public enum SeedKind {
   /** The seed is an IP address, so it stays listed even after another cluster has taken it over. */
   ADDRESS,

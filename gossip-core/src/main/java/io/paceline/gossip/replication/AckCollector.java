@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 final class AckCollector {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The acks of one tick fit in a default receive buffer. A pass over 5,000 peers takes 200 ms. */
+  /**
+   * Limits the requests of one tick, so that their acks fit in a default receive buffer. A pass
+   * over 5,000 peers takes 200 ms.
+   */
   private static final int REQUESTS_PER_TICK = 128;
 
   /** The time for the last acks of a pass, before their requests are repeated. */
@@ -39,7 +42,10 @@ final class AckCollector {
   private final LocalLog local;
   private final CatalogTransmitter transmitter;
 
-  /** In ascending order of both version and deadline. A tick is scheduled while there are any. */
+  /**
+   * The pending waits, in ascending order of both version and deadline. A tick is scheduled while
+   * there are any.
+   */
   private final Deque<Wait> waits = new ArrayDeque<>();
 
   private final Map<String, Long> ackedVersions = new HashMap<>();
@@ -59,7 +65,9 @@ final class AckCollector {
     this.transmitter = transmitter;
   }
 
-  /** Reports once, when the peers have the present log or at the time limit. */
+  /**
+   * Calls back once, when the peers have acknowledged the current log or the time limit is reached.
+   */
   void await(long nowNanos, Consumer<Acknowledgements> done) {
     if (local.isBlank()) {
       done.accept(Acknowledgements.NONE);

@@ -26,7 +26,7 @@ final class AckResponder {
   private final AntiEntropy antiEntropy;
   private final CatalogTransmitter transmitter;
 
-  /** By owner; one for each peer at most. */
+  /** The awaited state of each owner's log. */
   private final Map<String, Awaited> awaited = new HashMap<>();
 
   AckResponder(
@@ -77,7 +77,7 @@ final class AckResponder {
     }
   }
 
-  /** These blocks were merged or rejected. */
+  /** Sends the acks that are due after these blocks were merged or rejected. */
   void onBlocks(List<LogBlock> blocks) {
     for (LogBlock block : blocks) {
       String owner = block.owner();

@@ -76,7 +76,7 @@ final class AntiEntropy {
     }
   }
 
-  /** The digest of all logs; its encoding is cached until the next change. */
+  /** Returns the digest of all logs; its encoding is cached until the next change. */
   Bytes digestOfAll() {
     List<Long> folds = replicas.folds(HashRange.ALL);
     if (folds != encodedFolds) {
@@ -86,7 +86,7 @@ final class AntiEntropy {
     return encodedDigest;
   }
 
-  /** Whether a message is a digest of all logs that equals the local one. */
+  /** Returns whether a message is a digest of all logs that equals the local one. */
   boolean isOurDigest(Bytes message) {
     return CatalogCodec.isDigest(message) && CatalogCodec.isSameDigest(message, digestOfAll());
   }
@@ -162,7 +162,10 @@ final class AntiEntropy {
         : LogState.of(log);
   }
 
-  /** Responds to a digest that asks: one summary, even an empty one, lists all that may differ. */
+  /**
+   * Responds to a digest that demands a response. One summary lists all logs that may differ, and
+   * is sent even if it is empty.
+   */
   void onAskingDigest(CatalogPeer sender, Digest digest, Completeness completeness) {
     remind(sender); // first, because the sender publishes on the first response
     HashRange range = digest.range();
@@ -205,7 +208,7 @@ final class AntiEntropy {
     }
   }
 
-  /** Neighbours become one range. */
+  /** Adds a range, and merges it with the previous one if they are adjacent. */
   private static void addJoined(List<HashRange> ranges, HashRange part) {
     int last = ranges.size() - 1;
     if (last >= 0 && ranges.get(last).equals(part)) {
@@ -296,7 +299,7 @@ final class AntiEntropy {
     }
   }
 
-  /** Whether a peer's copy of a log has something that this node lacks and would accept. */
+  /** Returns whether a peer's copy of a log has something that this node lacks and would accept. */
   boolean wants(long nowNanos, LogState theirs) {
     OwnerLog log = replicas.log(theirs.owner());
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
@@ -305,7 +308,7 @@ final class AntiEntropy {
         && isAcceptable(nowNanos, theirs);
   }
 
-  /** Whether the log would be accepted. The local log is never accepted from a peer. */
+  /** Returns whether the log would be accepted. The local log is never accepted from a peer. */
   private boolean isAcceptable(long nowNanos, LogState theirs) {
     return peers.capable(theirs.owner()) != null && !refused.isBackingOff(nowNanos, theirs);
   }
@@ -331,7 +334,7 @@ final class AntiEntropy {
     answers.charge(nowNanos, transmitter.send(List.of(sender), blocks, false));
   }
 
-  /** Whether this replica can help a peer that has the given state. */
+  /** Returns whether this replica can help a peer that has the given state. */
   private boolean isUseful(OwnerLog log, LogState theirs) {
     return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Divides blocks over message bodies. A block that is not whole may be cut between two records: the
- * pieces cover the same versions. A whole block cannot, nor can a record, so a body may become
- * larger than wanted; it then holds one block.
+ * Packs blocks into message bodies. A partial block may be split between two records, and its
+ * pieces together cover the same versions. A whole block or a record cannot be split, so a body
+ * with a single block may exceed the size limit.
  */
 final class BlockPacker {
   /** The overhead of a message body. */
@@ -35,7 +35,7 @@ final class BlockPacker {
     return packer.bodies;
   }
 
-  /** Bytes of a block, at most. */
+  /** Returns an upper bound for the encoded size of a block. */
   static long bytes(LogBlock block) {
     long bytes = CatalogCodec.headBytes(block);
     for (CatalogRecord record : block.records()) {

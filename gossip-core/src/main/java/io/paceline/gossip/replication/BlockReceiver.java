@@ -23,7 +23,10 @@ final class BlockReceiver {
   /** How late a missed broadcast may be before it is requested. */
   private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A log that was rejected at a limit keeps its gap, and each request fetches all of it. */
+  /**
+   * The longer wait for a log that was rejected at a limit. Such a log keeps its gap, and each
+   * request fetches all of it.
+   */
   private static final long REFUSED_GAP_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final String localName;
@@ -39,7 +42,7 @@ final class BlockReceiver {
   private final DeadlineQueue timers;
   private final PeerTable peers;
 
-  /** By the owner of a log with a gap: the peer whose broadcast revealed it. */
+  /** For each owner whose log has a gap, the peer whose broadcast revealed the gap. */
   private final Map<String, String> senderByGap = new LinkedHashMap<>();
 
   BlockReceiver(

@@ -52,7 +52,7 @@ final class CatalogBroadcasts {
   private final CatalogTransmitter transmitter;
   private final TokenBucket budget;
 
-  /** Oldest first. */
+  /** The broadcasts that await retransmission, oldest first. */
   private final List<Broadcast> waiting = new ArrayList<>();
 
   private boolean isTicking;
@@ -131,12 +131,14 @@ final class CatalogBroadcasts {
     }
   }
 
-  /** Whether there is nothing to send again. */
+  /** Returns whether there is nothing to send again. */
   boolean isEmpty() {
     return waiting.isEmpty();
   }
 
-  /** A body to piggyback on a packet to a capable member; empty if there is nothing to send. */
+  /**
+   * Returns a body to piggyback on a packet to a capable member; empty if there is nothing to send.
+   */
   Bytes piggyback(long nowNanos, int bytesMax) {
     if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {
       return Bytes.EMPTY;
@@ -150,7 +152,9 @@ final class CatalogBroadcasts {
     return bodies.get(0);
   }
 
-  /** The newest broadcasts that fit; each leaves the queue when it was taken often enough. */
+  /**
+   * Returns the newest broadcasts that fit; each leaves the queue when it was taken often enough.
+   */
   private List<LogBlock> take(int bytesMax, int copies) {
     List<LogBlock> blocks = new ArrayList<>();
     long left = bytesMax - HEAD_BYTES;

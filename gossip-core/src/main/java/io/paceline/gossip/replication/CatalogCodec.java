@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catalog messages to bytes and back; docs/reference/wire.md shows them.
+ * Encodes and decodes catalog messages; docs/reference/wire.md shows them.
  *
  * <pre>{@code
  * +------+---------+------+---------------------------+
@@ -39,7 +39,7 @@ final class CatalogCodec {
   private static final int HEADER_BYTES = 3;
   private static final int FOLD_BYTES = 8;
 
-  /** Range and folds, each with its key and the head of its value. */
+  /** The encoded size of a digest's range and folds, including their keys and headers. */
   private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + FOLD_BYTES * HashRange.PARTS;
 
   private static final FieldNames FRAGMENT_FIELDS = FieldNames.of("s", "t", "i", "n", "d");
@@ -105,8 +105,8 @@ final class CatalogCodec {
   }
 
   /**
-   * Whether a message equals a digest that requests no response. The sender field, which follows
-   * the header, is ignored.
+   * Returns whether a message equals a digest that requests no response. The sender field, which
+   * follows the header, is ignored.
    */
   static boolean isSameDigest(Bytes message, Bytes digest) {
     if (message.size() <= HEADER_BYTES + DIGEST_TAIL_BYTES) {
@@ -164,23 +164,23 @@ final class CatalogCodec {
     out.bytes(bytes);
   }
 
-  /** Bytes of a block beside its records, at most. */
+  /** Returns an upper bound for the encoded size of a block without its records. */
   static int headBytes(LogBlock block) {
     return block.owner().length() * 3 + 64;
   }
 
-  /** Bytes of a record, at most. */
+  /** Returns an upper bound for the encoded size of a record. */
   static int recordBytes(CatalogRecord record) {
     return record.id().length() * 3 + record.bodyBytes() + 20;
   }
 
-  /** Bytes of the state of an owner's log, at most. */
+  /** Returns an upper bound for the encoded size of a log's state. */
   static int stateBytes(String owner) {
     return owner.length() * 3 + 51;
   }
 
   /**
-   * The message in a body.
+   * Returns the message in a body.
    *
    * @return null if its version or kind is not known
    */
@@ -360,7 +360,7 @@ final class CatalogCodec {
 
   // ---- fragments ----
 
-  /** Bytes of a fragment beside its data, at most. */
+  /** Returns an upper bound for the encoded size of a fragment without its data. */
   static int fragmentHeadBytes(String sender) {
     return Bytes.utf8(sender).size() + 48;
   }

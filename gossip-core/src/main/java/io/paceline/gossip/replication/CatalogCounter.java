@@ -30,7 +30,7 @@ public enum CatalogCounter {
     this.description = description;
   }
 
-  /** What is counted, as {@code docs/reference/metrics.md} shows it. */
+  /** Returns what is counted, as {@code docs/reference/metrics.md} shows it. */
   public String description() {
     return description;
   }

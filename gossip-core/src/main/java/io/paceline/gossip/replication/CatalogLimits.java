@@ -4,37 +4,41 @@ import java.util.concurrent.TimeUnit;
 
 /** The fixed limits of the catalog. */
 final class CatalogLimits {
-  /** One encoded record. */
+  /** The size limit of an encoded record. */
   static final int RECORD_BYTES = 32 << 10;
 
-  /** Service ids, and names of owners, in UTF-8. */
+  /** The size limit of a service ID or an owner's name, in UTF-8. */
   static final int NAME_BYTES = 255;
 
-  /** Epochs and versions: far from overflow, whatever a peer claims. */
+  /** The highest epoch or version. It is far from an overflow, whatever a peer claims. */
   static final long NUMBER = 1L << 62;
 
   /**
-   * How far an epoch may be from a known one before only the owner's word counts. An owner raises
-   * its epoch at most once a second, so forged claims need millennia to push it to {@link #NUMBER}.
+   * How far an epoch may be from a known one before it is accepted only from the owner. An owner
+   * raises its epoch at most once a second, so forged claims need millennia to push it to {@link
+   * #NUMBER}.
    */
   static final long EPOCH_STEP = 1L << 24;
 
-  /** Ranges of versions that a replica knows beyond a gap; more are forgotten and sent again. */
+  /**
+   * How many ranges of versions a replica tracks beyond a gap. Further ones are forgotten, and sent
+   * again.
+   */
   static final int RANGES = 64;
 
-  /** Removals that an owner remembers. */
+  /** How many removals an owner remembers. */
   static final int TOMBSTONES = 1_000;
 
-  /** Changes that wait for their retransmission; the oldest is dropped for a new one. */
+  /** How many changes may wait for retransmission. At the limit, the oldest is dropped. */
   static final int BROADCASTS = 512;
 
-  /** Different datagrams of broadcasts that are sent again at one time. */
+  /** How many different datagrams are retransmitted in one round. */
   static final int PACKETS_PER_ROUND = 4;
 
   /** The bytes that may be piggybacked on one packet. */
   static final int PIGGYBACK_BYTES = 512;
 
-  /** Datagrams that one response may take; a larger one goes by stream. */
+  /** How many datagrams a response may take. A larger one is sent on a stream. */
   static final int PACKETS_PER_ANSWER = 4;
 
   /**
@@ -46,10 +50,16 @@ final class CatalogLimits {
   /** Response bytes per second. The next digest fetches the rest. */
   static final int ANSWER_BYTES = 32 << 20;
 
-  /** Array elements in one message: 60,000 records, which take 8 MB while it is handled. */
+  /**
+   * The limit on array elements in one message. It allows 60,000 records, which take 8 MB while the
+   * message is handled.
+   */
   static final int ELEMENTS = 240_000;
 
-  /** Owners in a bucket beyond which it is folded again instead of listed. */
+  /**
+   * How many owners a summary lists for one part of a range. A part with more gets a digest of its
+   * own.
+   */
   static final int LISTED_OWNERS = 64;
 
   /** Logs of dead or left owners; at the limit, the oldest is evicted. */
@@ -58,7 +68,7 @@ final class CatalogLimits {
   /** Broadcasts buffered for owners that are not yet known as members. */
   static final int EARLY_BLOCKS = 256;
 
-  /** Their bytes. */
+  /** The total size of the broadcasts that are buffered for unknown owners. */
   static final int EARLY_BYTES = 256 << 10;
 
   /** The back-off before a log that exceeds its limit is requested again. */
@@ -70,13 +80,13 @@ final class CatalogLimits {
    */
   static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** Rejected logs whose owners are told so with each digest. */
+  /** How many owners are told with each digest that their logs were rejected. */
   static final int REFUSALS_PER_DIGEST = 16;
 
-  /** Messages that are sent in fragments at once, and as many that are received. */
+  /** How many fragmented messages may be in transit in each direction. */
   static final int TRANSFERS = 64;
 
-  /** The bytes of one of them: enough for the largest log. */
+  /** The size limit of a fragmented message, which is enough for the largest log. */
   static final int TRANSFER_BYTES = 20 << 20;
 
   /** The names of services that are remembered for the rejected changes of all members. */

@@ -5,10 +5,10 @@ import java.util.List;
 
 /** The messages of the catalog. Each is one-way: a response is a separate message. */
 sealed interface CatalogMessage {
-  /** The third byte of the body. */
+  /** Returns the third byte of the body. */
   int kind();
 
-  /** The name of the member that sent it; empty if the message does not say. */
+  /** Returns the name of the member that sent it; empty if the message does not say. */
   default String sender() {
     return "";
   }
@@ -32,7 +32,7 @@ sealed interface CatalogMessage {
   }
 
   /**
-   * What the sender holds of some logs.
+   * The states of the sender's copies of some logs.
    *
    * @param ranges where the sender has no other logs than those listed
    * @param completeness stated only in the response to a digest that asks; that summary lists every
@@ -55,15 +55,18 @@ sealed interface CatalogMessage {
 
   /** What the sender of a summary says of its own catalog. */
   enum Completeness {
-    /** Nothing: it has not found its cluster, is cut off from it, or holds back its own log. */
+    /**
+     * The sender makes no statement, because it has not found its cluster, is cut off from it, or
+     * holds back its own log.
+     */
     UNSTATED,
-    /** It is catching up itself. */
+    /** The sender is still catching up. */
     PARTIAL,
-    /** It has the logs of the whole cluster. */
+    /** The sender has the logs of the whole cluster. */
     COMPLETE
   }
 
-  /** The sender holds this much of some logs and wants what is newer. */
+  /** Requests the changes that are newer than the given states of some logs. */
   record Request(String sender, List<LogState> logs) implements CatalogMessage {
     static final int KIND = 3;
 
@@ -103,7 +106,7 @@ sealed interface CatalogMessage {
     }
   }
 
-  /** The sender has all pieces of a message before this one. */
+  /** Acknowledges all fragments of a message before the given index. */
   record FragmentAck(String sender, long transfer, int next) implements CatalogMessage {
     static final int KIND = 7;
 
@@ -147,7 +150,7 @@ sealed interface CatalogMessage {
    * @param checksum see {@link OwnerLog#checksum}; 0 if it is not known
    */
   record LogState(String owner, LogId logId, long upTo, long floor, long checksum) {
-    /** Nothing at all. */
+    /** Returns the state of a member that has no copy of the log. */
     static LogState none(String owner) {
       return new LogState(owner, new LogId(0, 0), 0, 0, 0);
     }
@@ -156,12 +159,14 @@ sealed interface CatalogMessage {
       return new LogState(log.owner(), log.logId(), log.upTo(), log.floor(), log.checksum());
     }
 
-    /** The least that the sender of a block holds. */
+    /** Returns the state that the sender of a block must at least have. */
     static LogState of(LogBlock block) {
       return new LogState(block.owner(), block.logId(), block.to(), block.floor(), 0);
     }
 
-    /** Whether it is as far as a log, and yet holds something else. */
+    /**
+     * Returns whether this state has reached the same version as a log, but has different content.
+     */
     boolean divergesFrom(OwnerLog log) {
       return logId.equals(log.logId())
           && upTo == log.upTo()
@@ -170,7 +175,7 @@ sealed interface CatalogMessage {
           && checksum != log.checksum();
     }
 
-    /** Whether it holds something that the other one lacks. */
+    /** Returns whether this state includes a change that the other one lacks. */
     boolean isAheadOf(LogState other) {
       int byLogId = logId.compareTo(other.logId);
       return byLogId != 0 ? byLogId > 0 : upTo > other.upTo || floor > other.floor;

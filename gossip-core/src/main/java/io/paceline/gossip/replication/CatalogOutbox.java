@@ -17,7 +17,7 @@ public interface CatalogOutbox {
   /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */
   void sendReliable(PeerAddress to, Bytes body);
 
-  /** Whether streams to this address are blocked, so that only datagrams arrive. */
+  /** Returns whether streams to this address are blocked, so that only datagrams arrive. */
   default boolean isTcpBlocked(PeerAddress to) {
     return false;
   }
@@ -25,12 +25,12 @@ public interface CatalogOutbox {
   /** A peer sends fragments: its streams do not reach the local member. */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
-  /** A limit was reached in an exchange that concerns this member. To be logged. */
+  /** Logs that a limit was reached in an exchange that concerns the given member. */
   default void limitReached(CatalogPeer peer, String detail) {}
 
   /**
-   * Runs a step when the readers of the local catalog have its present state: later, as an input of
-   * its own. Without readers, it may run at once.
+   * Runs a step as a separate input, once the readers of the local catalog have its current state.
+   * Without readers, the step may run at once.
    */
   default void afterDelivery(Runnable step) {
     step.run();

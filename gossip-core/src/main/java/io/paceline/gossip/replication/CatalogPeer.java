@@ -31,19 +31,22 @@ public record CatalogPeer(
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
 
-  /** A member that has not crashed. */
+  /** Creates a peer that has not crashed. */
   public CatalogPeer(
       String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {
     this(name, address, node, protocol, suspicion, null);
   }
 
-  /** A member with these decoded tags. */
+  /** Creates a peer from a member and its decoded tags. */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags) {
     boolean suspect = member.state() == SwimState.SUSPECT;
     return of(member, tags, suspect ? Suspicion.SUSPECTED : Suspicion.NONE);
   }
 
-  /** The same, where its state does not tell the degree of suspicion. */
+  /**
+   * Creates a peer with an explicit degree of suspicion, which the member's state alone does not
+   * tell.
+   */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags, Suspicion suspicion) {
     NodeEntry node =
         NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
@@ -60,7 +63,7 @@ public record CatalogPeer(
     return PROTOCOL.matcher(announced).matches() ? Integer.parseInt(announced) : 0;
   }
 
-  /** The datacenter of a member with these tags; without a valid one, Consul's default. */
+  /** Returns the datacenter of a member with these tags; without a valid one, Consul's default. */
   public static String datacenter(Map<String, String> tags) {
     String tag = tags.getOrDefault("dc", "");
     return Names.isValid(tag) ? tag : "dc1";

@@ -31,6 +31,15 @@ import org.jspecify.annotations.Nullable;
  * CatalogOutbox}. It learns of members from its caller, and sends only to capable ones, whose tag
  * announces this protocol. One thread owns it.
  *
+ * <p>Each member is the only writer of one log, which holds its services, and keeps a copy of every
+ * other member's log (rule R1). Suppose that A registers a service. The record gets the next
+ * version of A's log, say 7, and A sends it to three peers, which each forward it to three more. B
+ * receives version 7 but lacks version 6, so after a short wait it requests that one. C misses the
+ * broadcast altogether. About two seconds later, its digest differs from a peer's, and C requests
+ * what it lacks (rule R4). If A fails, no record is written: each member hides its copy of A's log
+ * (rule R5). If A restarts, it begins a log with a higher epoch, which replaces all copies (rule
+ * R3).
+ *
  * <p>The parts, from the inside out:
  *
  * <ul>
@@ -158,7 +167,7 @@ public final class CatalogProtocol {
     digests.start(nowNanos);
   }
 
-  /** Directly after the start: adds the members of a converged cluster. */
+  /** Adds the members of a converged cluster. Call it directly after the start. */
   public void preload(long nowNanos, PreloadedPeers members) {
     PeerTable.Index others = members.index.without(localName);
     peers.preload(others);
@@ -226,7 +235,7 @@ public final class CatalogProtocol {
   }
 
   /**
-   * The body of a user message whose first byte is {@link #FIRST_BYTE}. One that breaks the
+   * Handles the body of a user message whose first byte is {@link #FIRST_BYTE}. One that breaks the
    * protocol is counted and dropped.
    *
    * @param from the source of the packet; null for a stream
@@ -293,20 +302,26 @@ public final class CatalogProtocol {
     return removed;
   }
 
-  /** Reports once, when the peers have acknowledged the local changes or at the time limit. */
+  /**
+   * Calls back once, when the peers have acknowledged the local changes or the time limit is
+   * reached.
+   */
   public void awaitAcks(long nowNanos, Consumer<Acknowledgements> done) {
     ackCollector.await(nowNanos, done);
   }
 
-  /** Changes may have been missed: {@link #isCatchingUp} is true until they have arrived. */
+  /**
+   * Starts fetching changes that may have been missed. {@link #isCatchingUp} is true until they
+   * have arrived.
+   */
   public void catchUp(long nowNanos) {
     catchUp.begin(nowNanos);
   }
 
   /**
-   * Says whether the members that are up can be taken for the whole cluster. If not, this node does
-   * not vouch for its catalog, and catches up only with a peer whose catalog is complete. Call it
-   * after each input, never while a member list is half merged.
+   * Sets whether the alive and suspect members count as the whole cluster. If not, this node does
+   * not tell peers how complete its catalog is, and catches up only with a peer whose catalog is
+   * complete. Call it after each input, never while a member list is half merged.
    */
   public void knowsMembers(boolean value) {
     catchUp.knowsMembers(value);
@@ -329,24 +344,26 @@ public final class CatalogProtocol {
     return catchUp.isRunning();
   }
 
-  /** Whether the catch-up lasts only because no peer vouches for its own catalog. */
+  /** Returns whether the catch-up lasts only because no peer vouches for its own catalog. */
   public boolean isWaitingForPeersInDoubt(long nowNanos) {
     return catchUp.isWaitingForPeersInDoubt(nowNanos);
   }
 
-  /** Whether a peer with a catalog is alive or suspect. */
+  /** Returns whether a peer with a catalog is alive or suspect. */
   public boolean hasCapablePeer() {
     return peers.capableCount() > 0;
   }
 
-  /** Whether there is anything to piggyback; if not, {@link #piggyback} need not be called. */
+  /**
+   * Returns whether there is anything to piggyback; if not, {@link #piggyback} need not be called.
+   */
   public boolean wantsPiggyback(long nowNanos) {
     return !broadcasts.isEmpty() || digests.mayPiggyback(nowNanos);
   }
 
   /**
-   * The body of a user message to piggyback on a packet to a member; may be empty. The call counts
-   * as a transmission.
+   * Returns the body of a user message to piggyback on a packet to a member; may be empty. The call
+   * counts as a transmission.
    */
   public Bytes piggyback(long nowNanos, String member, int bytesMax) {
     if (peers.capable(member) == null) {
@@ -365,17 +382,17 @@ public final class CatalogProtocol {
     return body;
   }
 
-  /** The visible catalog: the same object as long as nothing changed. */
+  /** Returns the visible catalog: the same object as long as nothing changed. */
   public CatalogSnapshot snapshot() {
     return view.snapshot();
   }
 
-  /** Records of all owners that are held here, tombstones included. */
+  /** Returns the number of records in all logs, including tombstones. */
   int records() {
     return replicas.records();
   }
 
-  /** Logs that are held here, the local one included once it was published. */
+  /** Returns the number of logs, including the local one once it is published. */
   int logs() {
     return replicas.size();
   }

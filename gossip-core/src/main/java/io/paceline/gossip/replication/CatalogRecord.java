@@ -35,7 +35,10 @@ record CatalogRecord(
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
   }
 
-  /** Only a record that is merged is decoded: a member receives each broadcast about nine times. */
+  /**
+   * Returns a copy with the decoded body. Only merged records are decoded, because a member
+   * receives each broadcast about nine times.
+   */
   CatalogRecord decoded(String owner) {
     try {
       return isTombstone() || instance != null
@@ -55,23 +58,26 @@ record CatalogRecord(
     return bodyBytes == 0;
   }
 
-  /** Its share of {@link OwnerLog#checksum}. */
+  /** Returns this record's contribution to {@link OwnerLog#checksum}. */
   long hash() {
     return StableHash.with(
         StableHash.with(StableHash.of(id), version), StableHash.of(body().toByteArray()));
   }
 
-  /** About what it takes on the wire. */
+  /** Returns the approximate encoded size, in bytes. */
   int bytes() {
     return id.length() + bodyBytes + 16;
   }
 
-  /** What the body takes in memory if it is kept. */
+  /** Returns the heap size of the body, if it is kept. */
   long bodyHeapBytes() {
     return HeapSize.of(Bytes.EMPTY) + bodyBytes;
   }
 
-  /** What it takes in the log and in the visible catalog, before {@link RecordPool} shrinks it. */
+  /**
+   * Returns the record's heap size in the log and in the visible catalog, before {@link RecordPool}
+   * shrinks it.
+   */
   long heapBytes() {
     long bytes = PLACES_BYTES + bodyHeapBytes();
     return bytes + (instance == null ? HeapSize.of(id) : HeapSize.of(instance));

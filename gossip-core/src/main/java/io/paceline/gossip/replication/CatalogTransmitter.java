@@ -5,8 +5,8 @@ import io.paceline.gossip.swim.Counters;
 import java.util.List;
 
 /**
- * Sends to capable members: by datagram what fits, the rest by stream, or in fragments where
- * streams are blocked. Counts what it sends.
+ * Sends messages to capable members, and counts them. A message that does not fit in a datagram
+ * goes on a stream, or in fragments if streams are blocked.
  */
 final class CatalogTransmitter {
   private final ReplicationConfig config;
@@ -46,7 +46,7 @@ final class CatalogTransmitter {
   }
 
   /**
-   * Sends blocks to each of some members: a few datagrams, or by stream if that is not enough.
+   * Sends blocks to the given members, in a few datagrams or else on a stream.
    *
    * @return bytes sent
    */

@@ -87,7 +87,10 @@ final class CatalogView {
     }
   }
 
-  /** The hidden instances of a member may be alive: their services are stale. */
+  /**
+   * Marks the services of a member's hidden instances as stale, because those instances may be
+   * alive.
+   */
   void showUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     incomplete.onUnconfirmed(nowNanos, member, hidden);
   }
@@ -97,24 +100,29 @@ final class CatalogView {
     incomplete.endUnconfirmed(member);
   }
 
-  /** How current the catalog is, apart from its limits. */
+  /** Sets the catalog's freshness, not counting the effects of its limits. */
   void freshness(Freshness value) {
     replicated = value;
     showFreshness();
   }
 
-  /** The services that a member's rejected changes concern; none ends that. */
+  /**
+   * Marks the services that a member's rejected changes concern. Without any, the mark is removed.
+   */
   void showRefused(String member, Collection<String> services, Freshness value) {
     incomplete.onRefused(member, services, value);
   }
 
-  /** Not current while records of unknown services are missing because of a limit. */
+  /**
+   * Sets the freshness that applies while records of unknown services are missing because of a
+   * limit.
+   */
   void limitedFreshness(Freshness value) {
     limited = value;
     showFreshness();
   }
 
-  /** Not current while members are missing because of a limit. */
+  /** Sets the freshness that applies while members are missing because of a limit. */
   void membersFreshness(Freshness value) {
     members = value;
     showFreshness();

@@ -36,10 +36,13 @@ final class CatchUp {
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-  /** A peer that has just started, or is about to find its cluster, vouches within this time. */
+  /**
+   * How long to wait for a peer to state that its catalog is complete. That is enough for one that
+   * has just started, or is about to find its cluster.
+   */
   private static final long DOUBT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** A suspicion that no other member confirms can last much longer than this wait. */
+  /** How long to wait for suspect peers. An unconfirmed suspicion can last much longer. */
   private static final long SUSPECT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** A peer's response, with the logs in which it is still ahead. */
@@ -81,7 +84,8 @@ final class CatchUp {
   }
 
   /**
-   * Whether the catalog arrives page by page, so that extra digests would only fetch duplicates.
+   * Returns whether the catalog arrives page by page, so that extra digests would only fetch
+   * duplicates.
    */
   boolean isPaging() {
     return paging;
@@ -93,7 +97,7 @@ final class CatchUp {
         && nowNanos - caughtUpSinceNanos >= DOUBT_WAIT_NANOS;
   }
 
-  /** What this node tells a peer that catches up. */
+  /** Returns what this node tells a peer that catches up. */
   Completeness completeness() {
     if (!knowsMembers || (running && membersSpreading)) {
       return Completeness.UNSTATED;

@@ -43,7 +43,7 @@ final class DigestSchedule {
     scheduleStandalone(nowNanos + random.nextLong(intervalNanos));
   }
 
-  /** Whether a digest should be piggybacked on a packet that is sent now. */
+  /** Returns whether a digest should be piggybacked on a packet that is sent now. */
   boolean mayPiggyback(long nowNanos) {
     return nowNanos - piggybackFromNanos >= 0;
   }

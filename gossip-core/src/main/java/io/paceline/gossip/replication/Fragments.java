@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries large messages to and from peers that streams do not reach: in fragments that fit a
- * datagram, a window at a time. The receiver acks each with the first one that it still lacks. That
- * one is sent again when later ones are acked, as TCP does, and the whole window before the next
- * digest.
+ * datagram, a window at a time. The receiver acks each with the first one that it still lacks. As
+ * in TCP, duplicate acks cause the retransmission of that fragment. The whole window is
+ * retransmitted before the next digest.
  */
 final class Fragments {
   private static final int WINDOW = 16;
@@ -63,7 +63,7 @@ final class Fragments {
   private final int fragmentBytes;
   private final Map<Long, Outgoing> sending = new LinkedHashMap<>();
 
-  /** Both directions, by peer. */
+  /** The memory of incoming and outgoing transfers, by peer. */
   private final FairBudget<String> memory;
 
   /**
@@ -191,7 +191,7 @@ final class Fragments {
     private final CatalogPeer from;
     private List<Bytes> received = new ArrayList<>();
 
-    /** Fragments that overtook others: less than a window. */
+    /** The fragments that arrived out of order. They are fewer than one window. */
     private final Map<Integer, Bytes> early = new HashMap<>(); // its order never matters
 
     private int next;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.replication;
 
 /**
- * A part of the space in which owners lie by the hash of their name: unsigned 64-bit numbers, both
- * ends included.
+ * A range of the hashes of owners' names. The bounds are unsigned 64-bit numbers, and are both
+ * included.
  */
 record HashRange(long first, long last) {
   static final HashRange ALL = new HashRange(0, -1);
@@ -18,24 +18,24 @@ record HashRange(long first, long last) {
     return Long.compareUnsigned(hash, first) >= 0 && Long.compareUnsigned(hash, last) <= 0;
   }
 
-  /** In which part a hash of this range lies. */
+  /** Returns the index of the part that contains a hash of this range. */
   int partOf(long hash) {
     return (int) Long.divideUnsigned(hash - first, step());
   }
 
-  /** One of the parts; must not be asked for on a range that {@link #isTiny}. */
+  /** Returns the part with the given index. The range must not be {@linkplain #isTiny tiny}. */
   HashRange part(int index) {
     long start = first + index * step();
     long end = index == PARTS - 1 ? last : start + step() - 1;
     return new HashRange(start, end);
   }
 
-  /** Too small to divide. */
+  /** Returns whether the range is too small to divide. */
   boolean isTiny() {
     return Long.compareUnsigned(last - first, PARTS * PARTS) < 0;
   }
 
-  /** Rounded up, so that no hash lies beyond the last part. */
+  /** Returns the width of a part. It is rounded up, so that no hash lies beyond the last part. */
   private long step() {
     return Long.divideUnsigned(last - first, PARTS) + 1;
   }

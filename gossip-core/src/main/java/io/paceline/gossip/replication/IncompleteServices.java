@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * tags and logs bound the services of one member.
  */
 final class IncompleteServices {
-  /** The worse one first. */
+  /** The reasons why a service may be incomplete, from worst to best. */
   private enum Kind {
     ANNOUNCED,
     UNCONFIRMED,
@@ -48,7 +48,7 @@ final class IncompleteServices {
     this.builder = builder;
   }
 
-  /** A member is shown with these tags, or is hidden if there are none. */
+  /** Updates the marks from a member's tags. A hidden member has no tags. */
   void onTags(String member, Map<String, String> tags) {
     Key cause = new Key(Kind.ANNOUNCED, member);
     remove(cause);
@@ -95,7 +95,9 @@ final class IncompleteServices {
     }
   }
 
-  /** No service is fresher than the whole catalog. */
+  /**
+   * Applies the freshness of the whole catalog, because no service can be more current than that.
+   */
   void onCatalog(Freshness value) {
     if (!value.equals(catalog)) {
       catalog = value;

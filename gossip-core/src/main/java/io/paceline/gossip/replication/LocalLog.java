@@ -33,7 +33,10 @@ final class LocalLog {
     }
   }
 
-  /** Changes that wait to be stored. The outputs of checks cannot take their bytes meanwhile. */
+  /**
+   * Changes that wait to be stored. Meanwhile, the outputs of checks cannot use the room that is
+   * reserved for them.
+   */
   private record Reserved(List<Encoded> records, List<String> removals, long bytes) {
     static final Reserved NOTHING = new Reserved(List.of(), List.of(), 0);
   }
@@ -87,7 +90,7 @@ final class LocalLog {
     return log.logId().epoch() > 0;
   }
 
-  /** Whether the log was never written to, and no earlier epoch is known. */
+  /** Returns whether the log was never written to, and no earlier epoch is known. */
   boolean isBlank() {
     return log.upTo() == 0 && log.logId().epoch() <= 1;
   }
@@ -100,8 +103,8 @@ final class LocalLog {
   }
 
   /**
-   * Whether a peer holds something under the local name that only a new epoch replaces. A copy with
-   * a far epoch needs none: {@link AntiEntropy} resets it.
+   * Returns whether a peer holds something under the local name that only a new epoch replaces. A
+   * copy with a far epoch needs none: {@link AntiEntropy} resets it.
    */
   boolean conflictsWith(LogState claim) {
     if (!isPublished() || isBlank()) {
@@ -251,7 +254,10 @@ final class LocalLog {
     }
   }
 
-  /** What the wire cannot carry, such as a fraction of a millisecond, is not shown here either. */
+  /**
+   * Returns the instance as peers see it, without what the encoding loses, such as a fraction of a
+   * millisecond.
+   */
   private ServiceInstance asReplicated(ServiceInstance own, Bytes body) {
     try {
       return RecordCodec.decode(node, own.id(), body);

@@ -20,7 +20,9 @@ record LogId(long epoch, long bootId) implements Comparable<LogId> {
     return compareTo(other) > 0;
   }
 
-  /** Whether the epochs are too far apart to be ordered: one of them stems from a forgery. */
+  /**
+   * Returns whether the epochs are too far apart to be ordered: one of them stems from a forgery.
+   */
   boolean isFarFrom(LogId other) {
     return Math.abs(epoch - other.epoch) > CatalogLimits.EPOCH_STEP;
   }

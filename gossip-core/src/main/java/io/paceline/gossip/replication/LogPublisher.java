@@ -24,7 +24,7 @@ final class LogPublisher {
   /** Local changes that follow each other closer than this share their packets. */
   private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Two nodes that claim one name raise their epochs no faster than this. */
+  /** The minimum time between two new epochs, so that two nodes with one name do not race. */
   private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How many members are asked for the previous epoch if none responds. */
@@ -47,7 +47,7 @@ final class LogPublisher {
   /** Whether the log has been announced to peers. */
   private boolean announced;
 
-  /** Local changes up to here were sent. */
+  /** The highest local version that has been sent. */
   private long sentUpTo;
 
   private long lastFlushNanos;
@@ -110,7 +110,7 @@ final class LogPublisher {
     }
   }
 
-  /** A peer holds this much of the local log. */
+  /** Handles a peer's report of the state of its copy of the local log. */
   void onClaim(long nowNanos, LogState claim) {
     boolean conflicting = local.conflictsWith(claim);
     local.witnessEpoch(claim.logId().epoch());

@@ -88,7 +88,7 @@ final class OwnerLog {
     return owner;
   }
 
-  /** Where it lies in the space that digests divide. */
+  /** Returns the hash of the owner's name, which is the log's position in a digest's range. */
   long hash() {
     return hash;
   }
@@ -101,37 +101,39 @@ final class OwnerLog {
     return floor;
   }
 
-  /** Every change up to here is known. */
+  /** Returns the version up to which every change is known. */
   long upTo() {
     return seen.upTo();
   }
 
-  /** Whether a version is missing below the highest known one. */
+  /** Returns whether a version is missing below the highest known one. */
   boolean hasGap() {
     return seen.hasGap();
   }
 
-  /** Whether it lacks changes whose tombstones were dropped, so that it needs the whole log. */
+  /**
+   * Returns whether it lacks changes whose tombstones were dropped, so that it needs the whole log.
+   */
   boolean isBehindFloor() {
     return seen.upTo() < floor;
   }
 
-  /** What the log would take in memory without its pool. */
+  /** Returns the log's heap size, before the savings of its pool. */
   long heapBytes() {
     return heapBytes;
   }
 
-  /** What the records take on the wire. */
+  /** Returns the encoded size of the records. */
   long bytes() {
     return bytes;
   }
 
-  /** Records, tombstones included. */
+  /** Returns the number of records, including tombstones. */
   int size() {
     return byId.size();
   }
 
-  /** The number of records other than tombstones. */
+  /** Returns the number of records other than tombstones. */
   int services() {
     return byId.size() - tombstones;
   }
@@ -145,7 +147,7 @@ final class OwnerLog {
     return byId.get(id);
   }
 
-  /** The services that can be shown. */
+  /** Returns the services that can be shown. */
   List<ServiceInstance> instances() {
     List<ServiceInstance> instances = new ArrayList<>();
     for (CatalogRecord record : byId.values()) {
@@ -174,12 +176,17 @@ final class OwnerLog {
     foldIsCurrent = false;
   }
 
-  /** Covers all records and versions that it holds, so that a forged one makes copies differ. */
+  /**
+   * Returns a checksum of all records and versions, so that a forged record makes copies differ.
+   */
   long checksum() {
     return StableHash.with(StableHash.with(hash, recordHashes), seen.highest());
   }
 
-  /** The log's share of a digest: two copies with the same fold hold the same records. */
+  /**
+   * Returns the log's contribution to a digest. Two copies with the same fold hold the same
+   * records.
+   */
   long fold() {
     if (!foldIsCurrent) {
       long sum = StableHash.with(hash, logId.epoch());
@@ -232,7 +239,7 @@ final class OwnerLog {
 
   // Replication.
 
-  /** All changes after a version, or the whole log where that is not enough. */
+  /** Returns all changes after a version, or the whole log where that is not enough. */
   LogBlock blockAfter(LogId peerLogId, long theirUpTo) {
     boolean follows = peerLogId.equals(logId) && theirUpTo >= floor;
     return follows ? block(Math.min(theirUpTo, upTo()), upTo()) : wholeBlock();
@@ -310,7 +317,7 @@ final class OwnerLog {
     return !record.isTombstone() || record.version() > floor;
   }
 
-  /** Forgets what a whole log does not list. */
+  /** Removes the records that a whole block does not list. */
   private void sweep(Set<String> ids, long to) {
     for (CatalogRecord record : List.copyOf(byVersion.headMap(to, true).values())) {
       if (!ids.contains(record.id())) {
@@ -363,8 +370,8 @@ final class OwnerLog {
   }
 
   /**
-   * Takes the bad news from a block for which there is no room. An instance that has failed, moved,
-   * begun to drain or ended is no longer shown. Its record stays, so this needs no memory.
+   * Hides the instances that have failed, moved, begun to drain or ended, according to a block for
+   * which there is no room. Their records stay, so this needs no memory.
    */
   void withholdOutdated(LogBlock block) {
     boolean later = block.logId().isAfter(logId);
@@ -403,7 +410,7 @@ final class OwnerLog {
         || latest.port() != old.port();
   }
 
-  /** How many bytes a block of the same generation would add. */
+  /** Returns how many bytes a block of the same generation would add. */
   long growth(LogBlock block) {
     long growth = block.whole() ? -bytes : 0;
     for (CatalogRecord record : block.records()) {
@@ -413,7 +420,7 @@ final class OwnerLog {
     return growth;
   }
 
-  /** How many ids it would have after a block of the same generation, at most. */
+  /** Returns how many ids it would have after a block of the same generation, at most. */
   int sizeWith(LogBlock block) {
     if (block.whole()) {
       return block.records().size();

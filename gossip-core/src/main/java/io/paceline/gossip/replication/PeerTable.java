@@ -27,7 +27,10 @@ final class PeerTable {
       return peer == null ? incapable.get(name) : peer;
     }
 
-    /** The name must be new. A suspect does not take its address from a successor. */
+    /**
+     * Returns a copy with another peer, whose name must be new. A suspect does not displace a later
+     * member at the same address.
+     */
     Index with(CatalogPeer peer) {
       boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;
       return new Index(
@@ -63,7 +66,7 @@ final class PeerTable {
     index = peers;
   }
 
-  /** A member appears or changes. */
+  /** Adds or replaces a peer. */
   void put(CatalogPeer peer) {
     index = index.without(peer.name()).with(peer);
   }
@@ -72,12 +75,12 @@ final class PeerTable {
     index = index.without(name);
   }
 
-  /** A member that may own a log and be sent something. */
+  /** Returns the peer with this name if it supports the catalog protocol. */
   @Nullable CatalogPeer capable(String name) {
     return index.capable.get(name);
   }
 
-  /** All capable members, ordered by name. */
+  /** Returns all capable members, ordered by name. */
   List<CatalogPeer> allCapable() {
     return index.capable.values();
   }
@@ -86,24 +89,24 @@ final class PeerTable {
     return index.capable.size();
   }
 
-  /** A member that is alive or suspect. */
+  /** Returns the peer with this name if it is alive or suspect. */
   @Nullable CatalogPeer up(String name) {
     return index.get(name);
   }
 
-  /** The capable member with this address. */
+  /** Returns the capable member with this address. */
   @Nullable CatalogPeer capableAt(@Nullable PeerAddress address) {
     CatalogPeer peer = address == null ? null : index.byAddress.get(address);
     return peer != null && peer.isCapable() ? peer : null;
   }
 
-  /** A capable member, chosen at random. */
+  /** Returns a capable member, chosen at random. */
   Optional<CatalogPeer> randomOne() {
     List<CatalogPeer> all = index.capable.values();
     return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
   }
 
-  /** Up to {@code wanted} distinct capable members, chosen at random. */
+  /** Returns up to {@code wanted} distinct capable members, chosen at random. */
   List<CatalogPeer> random(int wanted, List<String> except) {
     return index.capable.random(random, wanted, peer -> !except.contains(peer.name()));
   }

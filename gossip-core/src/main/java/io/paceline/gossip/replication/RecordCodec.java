@@ -292,7 +292,7 @@ public final class RecordCodec {
         .build();
   }
 
-  /** A map under construction: counts the fields that turn out to be there. */
+  /** A map that is being written, which counts its fields. */
   private static final class Fields {
     private final MsgpackWriter out = new MsgpackWriter();
     private int count;

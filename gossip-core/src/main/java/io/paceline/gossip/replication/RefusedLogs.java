@@ -34,8 +34,8 @@ final class RefusedLogs {
       LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
   /**
-   * A whole log that did not fit. Its bad news has been applied, so the same log is of no use until
-   * there is more room.
+   * A whole log that did not fit. The instances that it shows as outdated are hidden already, so
+   * the same log is of no use until there is more room.
    *
    * @param availableBytes the room with which it was tried
    */
@@ -47,13 +47,15 @@ final class RefusedLogs {
     }
   }
 
-  /** By owner; only for those with a refusal. */
+  /** The last attempt for each owner that has a refusal. */
   private final Map<String, Attempt> attempts = new HashMap<>(); // looked up only
 
-  /** Only members that are up, in the order of their next report. */
+  /** The refusals of alive and suspect owners, in the order of their next report. */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
 
-  /** The owners of which any service may be missing. */
+  /**
+   * The owners whose rejected services are not tracked by name, so that any service may be missing.
+   */
   private final Set<String> unnamed = new HashSet<>(); // looked up only
 
   /** The number of services in all refusals. */
@@ -101,7 +103,9 @@ final class RefusedLogs {
             .formatted(name, unnamed.contains(name) ? "the catalog is" : "they are"));
   }
 
-  /** The instances that a block would add, change or remove. They are decoded one by one. */
+  /**
+   * Returns the instances that a block would add, change or remove. They are decoded one by one.
+   */
   private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable OwnerLog held) {
     Stream<ServiceInstance> changed =
         block.records().stream().flatMap(record -> changedInstances(block.owner(), record, held));
@@ -149,7 +153,10 @@ final class RefusedLogs {
     }
   }
 
-  /** Nothing is missing of this member any more: it has caught up, is down, or has no catalog. */
+  /**
+   * Forgets a member's refusal, because its log has been merged, or the member is down or has no
+   * catalog.
+   */
   void forget(String owner) {
     attempts.remove(owner);
     Refusal refusal = byOwner.remove(owner);
@@ -177,7 +184,7 @@ final class RefusedLogs {
     return byOwner.containsKey(owner);
   }
 
-  /** A few of the rejected states, in turn. */
+  /** Returns the next few rejected states, in round-robin order. */
   List<LogState> nextToReport() {
     List<Refusal> next =
         byOwner.values().stream().limit(CatalogLimits.REFUSALS_PER_DIGEST).toList();
@@ -188,7 +195,10 @@ final class RefusedLogs {
     return next.stream().map(Refusal::state).toList();
   }
 
-  /** Whether the log was rejected too recently to request it again, or would be rejected again. */
+  /**
+   * Returns whether the log was rejected too recently to request it again, or would be rejected
+   * again.
+   */
   boolean isBackingOff(long nowNanos, LogState offered) {
     Refusal refusal = byOwner.get(offered.owner());
     Attempt attempt = attempts.get(offered.owner());

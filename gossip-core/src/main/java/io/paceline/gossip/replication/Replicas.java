@@ -27,15 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class Replicas {
   /** The result of merging a block. */
   enum Outcome {
-    /** Something in it was new. */
+    /** The block contained something new. */
     CHANGED,
-    /** All of it was known, or belongs to an earlier generation of the log or a far epoch. */
+    /**
+     * The block was known already, or belongs to an earlier generation of the log or a far epoch.
+     */
     KNOWN,
-    /** It belongs to a later generation of the log, whose beginning is missing. */
+    /** The block belongs to a later generation of the log, whose beginning is missing. */
     NEEDS_WHOLE,
-    /** Its owner is not alive or suspect here, or is not capable. */
+    /** The block's owner is not alive or suspect here, or is not capable. */
     UNKNOWN_OWNER,
-    /** It would exceed a limit. */
+    /** The block would exceed a limit. */
     REFUSED
   }
 
@@ -63,10 +65,10 @@ final class Replicas {
   private final HeapAccount account;
   private final RecordPool pool = new RecordPool();
 
-  /** Of all logs but the local one, before the savings of the pool. */
+  /** The heap size of all logs except the local one, before the savings of the pool. */
   private long heapBytes;
 
-  /** The part of that in the logs of owners that are down. */
+  /** The part of {@link #heapBytes} that belongs to dead or left owners. */
   private long downHeapBytes;
 
   private final RunningFolds folds = new RunningFolds();
@@ -89,7 +91,7 @@ final class Replicas {
     return logs.get(owner);
   }
 
-  /** Whether it takes part in digests and is visible. */
+  /** Returns whether a log is visible, and included in digests. */
   boolean isShown(OwnerLog log) {
     return shown.containsKey(RingKey.of(log));
   }
@@ -102,17 +104,23 @@ final class Replicas {
     return heapBytes - pool.savedBytes();
   }
 
-  /** Returns about what is free, or would be without the logs of owners that are down. */
+  /** Estimates the free memory, counting the logs of dead or left owners as free. */
   long availableBytes() {
     return account.limit() - heapBytesOfOwnersUp();
   }
 
-  /** Assumes that all logs gain equally from the pool. */
+  /**
+   * Estimates the heap size of the logs of alive and suspect owners, assuming that all logs gain
+   * equally from the pool.
+   */
   private long heapBytesOfOwnersUp() {
     return (long) (heapBytes() * (1 - (double) downHeapBytes / Math.max(1, heapBytes)));
   }
 
-  /** The largest owner is rejected first, when it holds as much as remains free. */
+  /**
+   * Returns how near the largest owner is to being rejected, which happens when it holds as much as
+   * remains free.
+   */
   private double utilization() {
     long largest =
         logs.values().stream()
@@ -123,17 +131,17 @@ final class Replicas {
     return account.partOfLimit(heapBytesOfOwnersUp() + largest);
   }
 
-  /** Records of all logs, tombstones included. */
+  /** Returns the number of records in all logs, including tombstones. */
   int records() {
     return logs.values().stream().mapToInt(OwnerLog::size).sum();
   }
 
-  /** The logs of owners in a range that are shown, in the order of their hashes. */
+  /** Returns the logs of owners in a range that are shown, in the order of their hashes. */
   List<OwnerLog> shownIn(HashRange range) {
     return shownIn(range, Integer.MAX_VALUE);
   }
 
-  /** The first of those logs, at most {@code max}. */
+  /** Returns the first {@code max} shown logs in a range, in the order of their hashes. */
   List<OwnerLog> shownIn(HashRange range, int max) {
     List<OwnerLog> found = new ArrayList<>();
     for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
@@ -145,7 +153,7 @@ final class Replicas {
     return found;
   }
 
-  /** One fold for each part of a range. The sum does not depend on the order. */
+  /** Returns one fold for each part of a range. The sum does not depend on the order. */
   List<Long> folds(HashRange range) {
     List<Long> kept = folds.folds(range);
     return kept == null ? sums(range) : kept;
@@ -157,7 +165,7 @@ final class Replicas {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  /** The local log takes part from now on. Its changes do not pass through here. */
+  /** Includes the local log in digests from now on. Its changes do not pass through this class. */
   void publish(OwnerLog local) {
     add(local);
   }
@@ -305,7 +313,7 @@ final class Replicas {
     return log;
   }
 
-  /** The block with its new records decoded; null if it would exceed a limit. */
+  /** Returns the block with its new records decoded; null if it would exceed a limit. */
   private @Nullable LogBlock decodeIfRoom(@Nullable OwnerLog log, boolean begins, LogBlock block) {
     OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);
@@ -332,7 +340,7 @@ final class Replicas {
         && makeRoom(() -> account.tryResize(heapBytes() + bytes));
   }
 
-  /** Makes room at the cost of logs that are hidden anyway. */
+  /** Makes room by evicting hidden logs. */
   private boolean makeRoom(BooleanSupplier isEnough) {
     while (!isEnough.getAsBoolean()) {
       if (downSince.isEmpty()) {

@@ -47,7 +47,7 @@ final class ReturnedOwners {
   private final AntiEntropy antiEntropy;
   private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
-  /** In the order in which they are asked next. */
+  /** The returned owners, in the order in which they are asked next. */
   private final Map<String, Unconfirmed> byOwner = new LinkedHashMap<>();
 
   private @Nullable Timer round;
@@ -77,7 +77,7 @@ final class ReturnedOwners {
     }
   }
 
-  /** The member's log is shown, or the member is down or has no catalog. */
+  /** Stops waiting for a member, because its log is shown, or it is down or has no catalog. */
   void forget(String owner) {
     if (byOwner.remove(owner) != null) {
       view.endUnconfirmed(owner);

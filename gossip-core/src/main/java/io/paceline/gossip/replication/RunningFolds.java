@@ -20,7 +20,7 @@ final class RunningFolds {
   /** Only parts that have had a log; looked up, never iterated. */
   private final Map<HashRange, long[]> sumsOfParts = new HashMap<>();
 
-  /** Logs that take part, but whose fold is not in the sums at the moment. */
+  /** The included logs whose folds are currently missing from the sums. */
   private final Set<OwnerLog> pending = new LinkedHashSet<>();
 
   private @Nullable List<Long> folds;
@@ -53,8 +53,8 @@ final class RunningFolds {
   }
 
   /**
-   * One fold for each part of a range; null if these are not kept. For the whole space it is the
-   * same object as long as nothing changed.
+   * Returns one fold for each part of a range; null if these are not kept. For the whole space it
+   * is the same object as long as nothing changed.
    */
   @Nullable List<Long> folds(HashRange range) {
     if (folds == null) {

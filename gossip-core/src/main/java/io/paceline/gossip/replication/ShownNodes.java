@@ -28,7 +28,7 @@ final class ShownNodes {
     this.isMember = isMember;
   }
 
-  /** Whether a member has this name, in any case. */
+  /** Returns whether a member has this name, in any case. */
   boolean has(String name) {
     return member(name).isPresent();
   }

@@ -11,17 +11,17 @@ final class VersionRanges {
   private final TreeMap<Long, Long> beyond = new TreeMap<>();
   private long upTo;
 
-  /** Everything up to here was seen. */
+  /** Returns the version up to which all versions were seen. */
   long upTo() {
     return upTo;
   }
 
-  /** The highest version that was seen. */
+  /** Returns the highest version that was seen. */
   long highest() {
     return beyond.isEmpty() ? upTo : beyond.lastEntry().getValue();
   }
 
-  /** Whether a version is missing below the highest known one. */
+  /** Returns whether a version is missing below the highest known one. */
   boolean hasGap() {
     return !beyond.isEmpty();
   }

@@ -10,7 +10,9 @@ import java.util.function.Predicate;
  * remembers, at 75 bytes for each former pod. Here, those that departed long ago take turns.
  */
 final class ListedMembers {
-  /** Two push/pull intervals of 10,000 members. */
+  /**
+   * How long a former member is listed in every push/pull: two intervals in a cluster of 10,000.
+   */
   static final Duration RECENT = Duration.ofMinutes(10);
 
   static final int OLD_MAX = 32;

@@ -90,7 +90,7 @@ final class MemberDirectory {
     heap.resize(heapBytes);
   }
 
-  /** A counter that changes with every modification. */
+  /** Returns a counter that changes with every modification. */
   long changes() {
     return changes;
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class Members {
   private Members() {}
 
-  /** Returns finds a member by binary search in a list that is ordered by name. */
+  /** Finds a member by binary search in a list that is ordered by name. */
   public static Optional<Member> find(List<Member> members, String name) {
     int low = 0;
     int high = members.size();

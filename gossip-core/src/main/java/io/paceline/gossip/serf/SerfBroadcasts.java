@@ -14,7 +14,7 @@ import java.util.Map;
  * peer sent is passed on byte for byte. Not thread-safe.
  */
 final class SerfBroadcasts {
-  /** Serf's agents prune a queue beyond this. */
+  /** The length limit of a queue, as in Serf. */
   static final int LENGTH_MAX = 4096;
 
   private final MessageSizer sizer;
@@ -32,7 +32,7 @@ final class SerfBroadcasts {
     this.events = new BroadcastQueue(sizer, LENGTH_MAX);
   }
 
-  /** Spreads an intent about a member; it replaces an older one about the same. */
+  /** Broadcasts an intent, which replaces any older one about the same member. */
   Broadcast intent(String node, Bytes body) {
     Broadcast broadcast = intents.add(node, new UserMessage(body));
     count();
@@ -50,8 +50,8 @@ final class SerfBroadcasts {
   }
 
   /**
-   * Whether a body can be broadcast at all. A peer's message that came by stream may be too large
-   * for any packet: it is applied, but not rebroadcast.
+   * Returns whether a body can be broadcast at all. A peer's message that came by stream may be too
+   * large for any packet: it is applied, but not rebroadcast.
    */
   boolean fits(Bytes body) {
     return sizer.bytes(new UserMessage(body)) <= intents.packetBytesMax();
@@ -68,7 +68,7 @@ final class SerfBroadcasts {
     waiting = intents.size() + queries.size() + events.size();
   }
 
-  /** The length of each queue, by name. */
+  /** Returns the length of each queue, by name. */
   Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new LinkedHashMap<>();
     sizes.put("intents", intents.size());

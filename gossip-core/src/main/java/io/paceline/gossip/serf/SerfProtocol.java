@@ -141,7 +141,7 @@ public final class SerfProtocol implements SwimDelegate {
 
   // ---- commands ----
 
-  /** Before the start: adds members without reporting them. */
+  /** Adds members without reporting them. Call it before the start. */
   public void preload(PreloadedEntries members) {
     directory.preload(members);
   }
@@ -232,44 +232,49 @@ public final class SerfProtocol implements SwimDelegate {
 
   // ---- accessors ----
 
-  /** All members in any status, ordered by name: the same object as long as nothing changed. */
+  /**
+   * Returns all members in any status, ordered by name: the same object as long as nothing changed.
+   */
   public List<Member> members() {
     directory.refreshLocal(swim.local());
     return directory.members();
   }
 
-  /** The local member. */
+  /** Returns the local member. */
   public Member localMember() {
     return directory.refreshLocal(swim.local()).view();
   }
 
-  /** How many members are alive, this one included. */
+  /** Returns how many members are alive, this one included. */
   public int membersUp() {
     return directory.up();
   }
 
-  /** Whether a member of that name, in any status, has that address. */
+  /** Returns whether a member of that name, in any status, has that address. */
   public boolean isMemberAt(String name, PeerAddress address) {
     MemberEntry entry = directory.get(name);
     return entry != null && entry.swim().address().equals(address);
   }
 
-  /** The last member that failed or left at an address; null if none did. */
+  /** Returns the last member that failed or left at an address; null if none did. */
   public @Nullable FormerMember formerMemberAt(PeerAddress address) {
     return directory.formerMemberAt(address);
   }
 
-  /** The tags that a member's meta stands for; none if it cannot be read. */
+  /** Decodes a member's tags. The result is empty if they are malformed. */
   public Map<String, String> tags(Bytes meta) {
     return tags.of(meta);
   }
 
-  /** The estimated round trip between two members; empty if one never answered a ping of ours. */
+  /**
+   * Returns the estimated round trip between two members, or empty if one has never acked a local
+   * ping.
+   */
   public Optional<Duration> rtt(String a, String b) {
     return coordinates.rtt(a, b);
   }
 
-  /** The coordinates of this member and of all peers that acked its pings, by name. */
+  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
   public Map<String, Coordinate> coordinates() {
     return coordinates.all();
   }
@@ -278,19 +283,19 @@ public final class SerfProtocol implements SwimDelegate {
     return coordinates.members();
   }
 
-  /** The number of queued broadcasts, by queue: intents, queries, events. */
+  /** Returns the number of queued broadcasts, by queue: intents, queries, events. */
   public Map<String, Integer> queued() {
     return broadcasts.sizes();
   }
 
-  /** The messages of peers that were dropped, by reason. */
+  /** Returns the messages of peers that were dropped, by reason. */
   public Counters<SerfDrop> drops() {
     return drops;
   }
 
   // ---- messages ----
 
-  /** The body of a user message, from a packet or a stream. */
+  /** Handles the body of a user message, from a packet or a stream. */
   public void onUserMessage(long nowNanos, Bytes body) {
     SerfMessage message = decode(body);
     if (message == null) {
@@ -325,7 +330,9 @@ public final class SerfProtocol implements SwimDelegate {
     broadcasts.fill(packet, SwimMath.retransmitLimit(retransmitMultiplier, clusterSize()));
   }
 
-  /** As the SWIM layer counts: the local member belongs to it until its process ends. */
+  /**
+   * Returns the cluster's size as the SWIM layer counts it, which always includes the local member.
+   */
   private int clusterSize() {
     return directory.up() + (swim.local().state().isDown() ? 1 : 0);
   }
@@ -378,8 +385,8 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   /**
-   * Whether a peer's state equals the last local one, so that there is nothing to merge. If so, its
-   * bytes replace ours, which lets a thousand simulated engines share one copy.
+   * Returns whether a peer's state equals the last local one, so that there is nothing to merge. If
+   * so, its bytes replace ours, which lets a thousand simulated engines share one copy.
    */
   private boolean isLocalState(Bytes state) {
     if (!state.equals(encodedState)) {
@@ -450,7 +457,7 @@ public final class SerfProtocol implements SwimDelegate {
     states.onDown(nowNanos, member);
   }
 
-  /** This layer remembers longer: until it reaps the member. */
+  /** Keeps the member, because this layer remembers it until it is reaped. */
   @Override
   public void onPurged(long nowNanos, SwimMember member) {}
 

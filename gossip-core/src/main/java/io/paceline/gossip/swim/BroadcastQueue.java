@@ -33,7 +33,7 @@ public final class BroadcastQueue {
       this.sequence = sequence;
     }
 
-    /** Whether it has reached the retransmit limit, or was replaced or dropped. */
+    /** Returns whether it has reached the retransmit limit, or was replaced or dropped. */
     public boolean isFinished() {
       return !queued;
     }
@@ -109,7 +109,7 @@ public final class BroadcastQueue {
     }
   }
 
-  /** The largest message that {@link #add} takes. */
+  /** Returns the largest message that {@link #add} takes. */
   public int packetBytesMax() {
     return sizer.packetBytesMax() - PacketBuilder.OVERHEAD_BYTES;
   }
@@ -134,7 +134,10 @@ public final class BroadcastQueue {
     size = queue.size();
   }
 
-  /** Takes what fits out of the queue, since its place in the order changes with the count. */
+  /**
+   * Removes the broadcasts that fit from the queue, because their position changes with their
+   * transmission count.
+   */
   private List<Broadcast> pick(PacketBuilder packet) {
     List<Broadcast> picked = new ArrayList<>();
     @Nullable Broadcast next = queue.first();

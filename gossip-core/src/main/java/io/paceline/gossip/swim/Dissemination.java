@@ -101,7 +101,7 @@ final class Dissemination {
         core.config.gossip().retransmitMultiplier(), core.clusterSize());
   }
 
-  /** The number of queued broadcasts. */
+  /** Returns the number of queued broadcasts. */
   int queued() {
     return queue.size();
   }

@@ -18,10 +18,10 @@ final class EarlyPushPulls {
   /** How long a join broadcast may still be in transit. */
   private static final int GRACE_GOSSIP_INTERVALS = 5;
 
-  /** Joins that are no further apart belong to one burst. */
+  /** The longest gap between two joins of one burst. */
   private static final int BURST_GOSSIP_INTERVALS = 6;
 
-  /** A burst has one join for so many members, and at least two. */
+  /** Joins count as a burst if there is one for this many members, and at least two in all. */
   private static final int MEMBERS_PER_JOIN = 25;
 
   private final SwimCore core;
@@ -38,7 +38,7 @@ final class EarlyPushPulls {
   private boolean scheduled;
   private long lastPushPullNanos;
 
-  /** 0 if the next push/pull need not wait. */
+  /** The pause before the next push/pull, or 0 if it need not wait. */
   private long pauseNanos;
 
   EarlyPushPulls(SwimCore core, DeadlineQueue.Action pushPull) {

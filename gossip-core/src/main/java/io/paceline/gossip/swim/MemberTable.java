@@ -47,13 +47,16 @@ final class MemberTable {
   private @Nullable SwimMember[] bySlot = new SwimMember[0];
   private final Deque<Integer> freeSlots = new ArrayDeque<>();
 
-  /** In random order, for round-robin. */
+  /** The members in random order, for the round robin. */
   private final SlotOrder ring = new SlotOrder();
 
   private final Round gossipRound = new Round();
   private final Round probes = new Round();
 
-  /** Ordered by last contact, the longest silent first. Every received ping moves one. */
+  /**
+   * The members by their last contact, the longest silent first. Each received ping moves its
+   * sender to the end.
+   */
   private final SlotOrder contacts = new SlotOrder();
 
   /** Members that are dead or have left, in the order in which they became so. */
@@ -63,8 +66,8 @@ final class MemberTable {
   private final List<SwimMember> deaths = new ArrayList<>();
 
   /**
-   * Starts at random, so that members that start together do their round-robin probes at different
-   * times.
+   * Counts the probes. It starts at a random value, so that members that start together do their
+   * round-robin probes at different times.
    */
   private int probed;
 
@@ -105,18 +108,18 @@ final class MemberTable {
     return index.namesakes(name);
   }
 
-  /** Whether a member of that name is known and alive or suspect. */
+  /** Returns whether a member of that name is known and alive or suspect. */
   boolean isUp(String name) {
     SwimMember member = get(name);
     return member != null && member.state().isUp();
   }
 
-  /** Whether a member of that name is known and dead or left. */
+  /** Returns whether a member of that name is known and dead or left. */
   boolean isDown(String name) {
     return down.containsKey(name);
   }
 
-  /** The member that listens at an address, if any. */
+  /** Returns the member that listens at an address, if any. */
   @Nullable SwimMember at(PeerAddress address) {
     return memberOf(index.byAddress.get(address));
   }
@@ -129,22 +132,25 @@ final class MemberTable {
     return Objects.requireNonNull(bySlot[slot]);
   }
 
-  /** All members as sent in a push/pull. Ordered by name, so that equal tables give equal lists. */
+  /**
+   * Returns all members as sent in a push/pull. Ordered by name, so that equal tables give equal
+   * lists.
+   */
   List<PushPullNode> shown() {
     return index.byName.values(slot -> slot.member().shown());
   }
 
-  /** Members in any state: what the table costs, but not the size of the cluster. */
+  /** Returns the number of members in any state, which may exceed the size of the cluster. */
   int size() {
     return index.byName.size();
   }
 
-  /** What the members in any state take in memory. */
+  /** Returns the heap size of all members, in any state. */
   long heapBytes() {
     return heapBytes;
   }
 
-  /** Members that are alive or suspect. */
+  /** Returns the number of alive and suspect members. */
   int up() {
     return size() - down.size();
   }
@@ -263,8 +269,9 @@ final class MemberTable {
   }
 
   /**
-   * The next members in round-robin order that pass the filter, at most {@code count}. A broadcast
-   * is sent only a few times, and random selection would reach some members twice and miss others.
+   * Returns the next members in round-robin order that pass the filter, at most {@code count}. A
+   * broadcast is sent only a few times, and random selection would reach some members twice and
+   * miss others.
    */
   List<SwimMember> inTurn(int count, Predicate<SwimMember> filter) {
     List<SwimMember> chosen = new ArrayList<>(count);
@@ -278,7 +285,7 @@ final class MemberTable {
   }
 
   /**
-   * A random member that is dead, but was not before the given time; null if there is none.
+   * Returns a random member that is dead, but was not before the given time; null if there is none.
    *
    * @param sinceNanos must not decrease from call to call
    */
@@ -296,7 +303,7 @@ final class MemberTable {
     return null;
   }
 
-  /** Up to {@code count} different random members that pass the filter. */
+  /** Returns up to {@code count} different random members that pass the filter. */
   List<SwimMember> random(int count, Predicate<SwimMember> filter) {
     return random(count, filter, size());
   }
@@ -308,12 +315,12 @@ final class MemberTable {
         .toList();
   }
 
-  /** Whether any member other than the named one is alive or suspect. */
+  /** Returns whether any member other than the named one is alive or suspect. */
   boolean anyLiveExcept(String name) {
     return up() > (isUp(name) ? 1 : 0);
   }
 
-  /** A filter for members in a state, the local one excluded. */
+  /** Returns a filter for members in a state, the local one excluded. */
   static Predicate<SwimMember> othersIn(SwimState state, String localName) {
     return member -> member.state() == state && !member.name().equals(localName);
   }
@@ -340,12 +347,12 @@ final class MemberTable {
       return next[END + 1];
     }
 
-    /** The slot after a position; the first one follows the last. */
+    /** Returns the slot after a position; the first one follows the last. */
     int after(int position) {
       return next[position + 1] == END ? first() : next[position + 1];
     }
 
-    /** The position before a slot. */
+    /** Returns the position before a slot. */
     int before(int slot) {
       return previous[slot + 1];
     }

@@ -19,6 +19,13 @@ import org.slf4j.LoggerFactory;
  * (memberlist: aliveNode, suspectNode, deadNode). {@link LocalMember} handles those about this
  * node. Each state change is broadcast, then reported to the layer above.
  *
+ * <p>Each message is a claim about one incarnation of a member, and only that member raises its
+ * incarnation. At the same incarnation, dead overrides suspect, and suspect overrides alive. An
+ * alive message needs a higher one. Suppose that A's probe of B fails while B has incarnation 4. A
+ * broadcasts suspect(B, 4), and each receiver starts a timer. If B is running, it receives that
+ * claim too, and broadcasts alive(B, 5), which cancels the timers. A late copy of suspect(B, 4) is
+ * then ignored. Otherwise a timer expires, and its member broadcasts dead(B, 4).
+ *
  * <p>The rules are memberlist's, except that claims that could harm a cluster permanently are
  * dropped: see {@link SwimLimits}.
  */
@@ -26,7 +33,10 @@ final class Membership {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** Enough for all suspicions that cross a refutation in transit; further ones get no reply. */
+  /**
+   * Limits the replies to stale suspicions. It is enough for all that cross a refutation in
+   * transit.
+   */
   private static final int STALE_REPLIES_PER_SECOND = 128;
 
   private final SwimCore core;
@@ -146,7 +156,7 @@ final class Membership {
     }
   }
 
-  /** Port 0 in a message stands for our own. */
+  /** Replaces port 0 in a message with the local member's port. */
   private Alive withAddress(Alive alive) {
     if (alive.address().port() != 0) {
       return alive;
@@ -175,7 +185,10 @@ final class Membership {
     return !unverified.isEmpty();
   }
 
-  /** Former members make room: the limit is one on members that are alive or suspect. */
+  /**
+   * Makes room by evicting dead or left members, because the limit applies only to alive and
+   * suspect ones.
+   */
   private boolean makeRoom(long nowNanos, Alive alive) {
     long heapMax =
         MemberSize.admittedOf(core.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
@@ -201,7 +214,7 @@ final class Membership {
   }
 
   /**
-   * It is certain that the claim is true, but the table may have changed since it was made. If
+   * Applies a claim that a ping has confirmed. The table may have changed since it was made. If
    * another process has taken the name meanwhile, in any spelling, the claim is dropped. When it is
    * repeated, it is handled as a conflict.
    */
@@ -292,9 +305,9 @@ final class Membership {
   }
 
   /**
-   * Whether a peer's claim is to be dropped, because it is in the other half of the incarnations.
-   * The member is then asked, and the sender gets the local entry, so that it asks too. A Go member
-   * does not reply, so a higher incarnation counts for it, as in memberlist.
+   * Returns whether a peer's claim is to be dropped, because it is in the other half of the
+   * incarnations. The member is then asked, and the sender gets the local entry, so that it asks
+   * too. A Go member does not reply, so a higher incarnation counts for it, as in memberlist.
    */
   private boolean isUnordered(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
@@ -310,7 +323,10 @@ final class Membership {
     return true;
   }
 
-  /** Peers would each keep their version of one incarnation. The member refutes the false one. */
+  /**
+   * Tells a member about two different claims with one incarnation, so that it refutes the false
+   * one. Otherwise each peer would keep its own version.
+   */
   private void reportIfContradictory(long nowNanos, SwimMember known, Alive alive) {
     if (contradicts(alive, known)
         && known.state().isUp()
@@ -333,7 +349,7 @@ final class Membership {
    */
 
   /**
-   * The living member that a claim conflicts with because their names differ only in case.
+   * Returns the living member that a claim conflicts with because their names differ only in case.
    *
    * @param silent the name of a member that does not count; may be empty
    */
@@ -363,7 +379,10 @@ final class Membership {
         (now, ack) -> onOldAddressPinged(now, known, alive, ack != null));
   }
 
-  /** An alive member gets the duration of a full probe, because an error would displace it. */
+  /**
+   * Returns how long to wait for an ack from the old address. An alive member gets the duration of
+   * a full probe, because a mistake would displace it.
+   */
   private long challengeNanos(SwimState state) {
     SwimConfig.Probe probe = core.config.probe();
     return (state.isUp() ? probe.interval() : probe.timeout()).toNanos();
@@ -476,7 +495,9 @@ final class Membership {
     }
   }
 
-  /** A suspect has crashed, by the evidence of {@link CrashReports}. Its timer runs on. */
+  /**
+   * Marks a suspect as crashed, on the evidence of {@link CrashReports}. Its timer keeps running.
+   */
   void onCrashed(long nowNanos, SwimMember known, List<String> watchers) {
     SwimMember member = new SwimMember(known.shown(), known.stateSinceNanos(), true);
     core.table.put(member);
@@ -523,7 +544,7 @@ final class Membership {
     }
   }
 
-  /** A sender that is null, or no alive or suspect member, gets no reply. */
+  /** Replies with the known state of a member, if the sender is an alive or suspect member. */
   private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table.at(sender);
     if (peer != null && peer.state().isUp()) {
@@ -532,8 +553,9 @@ final class Membership {
   }
 
   /**
-   * After a partition, a peer's suspicions run on until it finds out that it was declared dead. It
-   * has to name itself, because its address may now belong to another cluster (rule M12).
+   * Replies to an accuser that was declared dead, because after a partition its suspicions keep
+   * running until it learns of that. The message must name it, because its address may now belong
+   * to another cluster (rule M12).
    */
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember peer = core.table.get(suspect.from());
@@ -645,8 +667,8 @@ final class Membership {
   }
 
   /**
-   * Whether a peer's suspect or dead message counts. It must refer to the known incarnation or a
-   * later one, and the member must have an incarnation left to refute it with.
+   * Returns whether a peer's suspect or dead message counts. It must refer to the known incarnation
+   * or a later one, and the member must have an incarnation left to refute it with.
    */
   private static boolean isCurrent(long accused, SwimMember known) {
     return accused >= known.incarnation() && accused <= SwimLimits.ACCUSED_INCARNATION_MAX;
@@ -670,8 +692,9 @@ final class Membership {
   }
 
   /**
-   * Whether a claim about the local member must be refuted, because it differs from our state and
-   * peers would keep it. An older incarnation is stale, and an equal one may be our own echo.
+   * Returns whether a claim about the local member must be refuted, because it differs from our
+   * state and peers would keep it. An older incarnation is stale, and an equal one may be our own
+   * echo.
    */
   private static boolean needsRefutation(Alive claim, SwimMember local) {
     return claim.incarnation() > local.incarnation() || contradicts(claim, local);

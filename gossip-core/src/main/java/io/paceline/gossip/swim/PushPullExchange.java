@@ -145,7 +145,10 @@ final class PushPullExchange {
     return !opened.isEmpty();
   }
 
-  /** A blocked connection takes much longer to fail. */
+  /**
+   * Checks the path if the stream is still open, because a blocked connection takes much longer to
+   * fail.
+   */
   private void checkIfOpen(long nowNanos, StreamId stream) {
     Opened exchange = opened.get(stream);
     if (exchange != null) {

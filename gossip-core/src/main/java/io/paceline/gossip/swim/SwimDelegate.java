@@ -10,19 +10,19 @@ import io.paceline.gossip.message.PeerAddress;
  */
 public interface SwimDelegate {
 
-  /** This layer's part of a push/pull. */
+  /** Returns this layer's part of a push/pull. */
   Bytes localState(long nowNanos, boolean join);
 
-  /** The peer's part of a push/pull. */
+  /** Merges the peer's part of a push/pull. */
   void mergeState(long nowNanos, Bytes state, boolean join);
 
   /** Piggybacks this layer's broadcasts on an outgoing packet. */
   void fill(long nowNanos, PacketBuilder packet);
 
-  /** Whether {@link #fill} has broadcasts that should not wait for the next probe. */
+  /** Returns whether {@link #fill} has broadcasts that should not wait for the next probe. */
   boolean hasBroadcasts();
 
-  /** What an ack to a direct ping should carry. */
+  /** Returns what an ack to a direct ping should carry. */
   Bytes ackPayload();
 
   /** A direct ping was acked. */
@@ -43,7 +43,10 @@ public interface SwimDelegate {
   /** A second member independently confirmed a suspicion. Called once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
 
-  /** The suspicion that has just begun is a peer's report of a death, which counts shortly. */
+  /**
+   * Called if the suspicion that has just begun comes from a peer's report of a death, which takes
+   * effect soon unless it is refuted.
+   */
   default void onDeathReported(SwimMember member) {}
 
   /** A member is dead or has left; its state tells which. */
@@ -53,37 +56,39 @@ public interface SwimDelegate {
   void onPurged(long nowNanos, SwimMember member);
 
   /**
-   * Whether this layer remembers a member as dead, also after {@link #onPurged}. An alive message
-   * about such a member counts only once it has acked a ping.
+   * Returns whether this layer remembers a member as dead, also after {@link #onPurged}. An alive
+   * message about such a member counts only once it has acked a ping.
    */
   default boolean isRememberedDead(String name) {
     return false;
   }
 
-  /** Whether a peer has announced a restart that may still be under way. It is not probed. */
+  /**
+   * Returns whether a peer has announced a restart that may still be under way. It is not probed.
+   */
   default boolean isRestarting(long nowNanos, SwimMember peer) {
     return false;
   }
 
-  /** Whether a peer verifies members before it broadcasts them. memberlist does not. */
+  /** Returns whether a peer verifies members before it broadcasts them. memberlist does not. */
   default boolean verifiesMembers(SwimMember peer) {
     return false;
   }
 
   /**
-   * Whether a member with these encoded tags takes names that differ only in case for the same
-   * name, and so stops if it loses its name to another spelling. memberlist does not.
+   * Returns whether a member with these encoded tags takes names that differ only in case for the
+   * same name, and so stops if it loses its name to another spelling. memberlist does not.
    */
   default boolean ignoresCaseOfNames(Bytes meta) {
     return false;
   }
 
-  /** Whether a member holds and accepts watches, and understands crash reports. */
+  /** Returns whether a member holds and accepts watches, and understands crash reports. */
   default boolean supportsWatches(SwimMember member) {
     return false;
   }
 
-  /** Whether a member is to be watched, because its services end with its process. */
+  /** Returns whether a member is to be watched, because its services end with its process. */
   default boolean isWatched(SwimMember member) {
     return false;
   }

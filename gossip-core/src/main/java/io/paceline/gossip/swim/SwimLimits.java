@@ -7,18 +7,16 @@ import java.net.UnknownHostException;
 
 /** Limits on the state that remote parties can create, and plausibility checks for their claims. */
 final class SwimLimits {
-  /** Encoded tags of one member, as in memberlist. */
+  /** The size limit of a member's encoded tags, as in memberlist. */
   static final int META_BYTES_MAX = 512;
 
-  /** A member's name in UTF-8. */
+  /** The size limit of a member's name in UTF-8. */
   static final int NAME_BYTES_MAX = 255;
 
   /** Queued SWIM broadcasts per allowed member; beyond that, the most transmitted are dropped. */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
 
-  /**
-   * Names that are new to an unauthenticated node, in each second; see {@link UnverifiedMembers}.
-   */
+  /** How many new names a node without a key verifies per second; see {@link UnverifiedMembers}. */
   static final int UNVERIFIED_MEMBERS_PER_SECOND = 200;
 
   /** Unverified members that are pinged concurrently. */
@@ -45,7 +43,7 @@ final class SwimLimits {
   /** Checks per second that the crash reports of peers may start. */
   static final int CRASH_CHECKS_PER_SECOND = 32;
 
-  /** The burst of those checks, for a host or a rack with many members. */
+  /** How many crash checks may start at once, as when a host or a rack with many members fails. */
   static final int CRASH_CHECKS_BURST = 256;
 
   /** The highest incarnation that a member may claim. Go peers wrap around two steps later. */
@@ -71,7 +69,7 @@ final class SwimLimits {
     }
   }
 
-  /** Whether a name is 1 to 255 bytes of UTF-8 without control characters. */
+  /** Returns whether a name is 1 to 255 bytes of UTF-8 without control characters. */
   static boolean isName(String name) {
     int bytes = 0;
     for (int i = 0; i < name.length(); ) {
@@ -90,7 +88,7 @@ final class SwimLimits {
     return incarnation > INCARNATION_MAX / 2;
   }
 
-  /** Whether a claim to be alive may enter the table. */
+  /** Returns whether a claim to be alive may enter the table. */
   static boolean isPlausible(Alive alive, Versions ours) {
     return alive.incarnation() >= 1
         && alive.incarnation() <= INCARNATION_MAX
@@ -101,13 +99,16 @@ final class SwimLimits {
   }
 
   /**
-   * Whether an address can be unicast. A peer must not make this node send to many hosts at once.
+   * Returns whether an address can be unicast. A peer must not make this node send to many hosts at
+   * once.
    */
   static boolean isHost(InetAddress ip) {
     return !ip.isAnyLocalAddress() && !ip.isMulticastAddress() && !ip.equals(BROADCAST);
   }
 
-  /** Whether each side speaks a version that the other understands (memberlist and above). */
+  /**
+   * Returns whether each side speaks a version that the other understands (memberlist and above).
+   */
   static boolean isCompatible(Versions theirs, Versions ours) {
     return theirs.protocolMin() >= 1
         && within(theirs.protocolMin(), theirs.protocolMax(), ours.protocolCurrent())

@@ -319,7 +319,7 @@ public final class SwimProtocol implements SwimView {
     local.leave(nowNanos);
   }
 
-  /** Whether {@link #leave} was called. */
+  /** Returns whether {@link #leave} was called. */
   public boolean isLeaving() {
     return local.isLeaving();
   }
@@ -329,7 +329,7 @@ public final class SwimProtocol implements SwimView {
     return local.isLeaveSpread();
   }
 
-  /** Whether streams to a peer are blocked, so that only datagrams reach it. */
+  /** Returns whether streams to a peer are blocked, so that only datagrams reach it. */
   public boolean isTcpBlocked(PeerAddress peer) {
     return fallback.diverts(peer, Transport.TCP);
   }

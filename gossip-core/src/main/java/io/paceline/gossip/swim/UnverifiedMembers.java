@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Names from alive messages that have yet to ack a ping. Without a key a non-member can invent
  * thousands of members; each would be probed and gossiped to, and real failures would be noticed
  * late. So an unverified name is in no table or formula, and is neither broadcast nor shown. With
- * its first ack it becomes a member; without one it is forgotten. With a key the same keeps a
+ * its first ack it becomes a member; without one it is forgotten. With a key, the ping keeps a
  * recorded message from bringing back a former member (rule M9). A member that was declared dead
  * returns the same way (rule M9).
  *
@@ -79,8 +79,9 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Whether a claim needs no ping, because it comes from a peer that has admitted the member. In a
-   * large cluster, a joiner would otherwise receive thousands of pings within a second (rule M14).
+   * Returns whether a claim needs no ping, because it comes from a peer that has admitted the
+   * member. In a large cluster, a joiner would otherwise receive thousands of pings within a second
+   * (rule M14).
    *
    * @param sender where the packet came from; null for a push/pull
    */
@@ -127,7 +128,8 @@ final class UnverifiedMembers {
   }
 
   /**
-   * With a key no non-member can name members; then all of a healed partition are pinged at once.
+   * Applies the rate limit, unless gossip has a key. Only members can then send names, so all
+   * members of a healed partition are pinged at once.
    */
   private boolean isWithinRate(long nowNanos) {
     return core.admission.isAuthenticated() || names.tryTake(nowNanos);

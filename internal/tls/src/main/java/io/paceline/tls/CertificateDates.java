@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The time in which a certificate is valid, both ends included (RFC 5280, section 4.1.2.5).
  *
- * @param name the certificate in a sentence, such as {@code the certificate in cert.pem}
+ * @param name how messages refer to the certificate, such as {@code the certificate in cert.pem}
  */
 record CertificateDates(String name, Instant notBefore, Instant notAfter) {
   private static final Duration NOTICE_MAX = Duration.ofDays(30);

@@ -18,7 +18,7 @@ final class Topics {
   private static final int TOPIC_HEAP_BYTES = 500;
   private static final int SUBSCRIBER_HEAP_BYTES = 130;
 
-  /** What the local member's own imports are charged to; no peer has this name. */
+  /** The account to which the local member's own imports are charged. No peer has this name. */
   private static final String LOCAL = "";
 
   private final WanState state;
@@ -34,7 +34,7 @@ final class Topics {
     this.budget = new FairBudget<>(heap.open(HeapShare.WAN_TOPICS, WanLimits.TOPICS_HEAP));
   }
 
-  /** The topic, which the caller must use or {@link #release}; null at the limit. */
+  /** Returns the topic, or null at the limit. The caller must use or {@link #release} it. */
   @Nullable Topic open(TopicName name) {
     return open(name, LOCAL);
   }
@@ -55,7 +55,7 @@ final class Topics {
     return topic;
   }
 
-  /** Whether the local member can open a topic, whatever its name. */
+  /** Returns whether the local member can open a topic, whatever its name. */
   boolean hasRoom() {
     return budget.room(LOCAL) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
   }

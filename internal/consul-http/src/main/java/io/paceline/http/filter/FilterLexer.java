@@ -81,7 +81,7 @@ final class FilterLexer {
       next++;
     }
     String plain = text.substring(begin, next);
-    // after an index the dot only divides
+    // a dot after an index is just a separator
     return List.of((plain.startsWith(".") ? plain.substring(1) : plain).split("\\.", -1));
   }
 

@@ -161,8 +161,8 @@ public record CheckJson(
   }
 
   /**
-   * This check of a response with another result, for a transaction. That rejects some fields which
-   * a response shows, so they are left out, and so is the definition.
+   * Returns a copy with the given result, for a transaction. A transaction rejects some fields
+   * which a response shows, so they are left out, and so is the definition.
    */
   public CheckJson withResult(HealthStatus result, String text) {
     return new CheckJson(
@@ -194,7 +194,7 @@ public record CheckJson(
     return serviceId.isEmpty();
   }
 
-  /** The same with the interval and the timeout, which are shown as "" if they are zero. */
+  /** Returns a copy with the given interval and timeout, which are shown as "" if they are zero. */
   public CheckJson withTimes(Duration newInterval, Duration newTimeout) {
     return new CheckJson(
         node,
