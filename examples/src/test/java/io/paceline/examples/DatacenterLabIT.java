@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lab as docs/explanation/datacenters.md starts it. */
+/** The lab as docs/how-to/link-datacenters.md starts it. */
 class DatacenterLabIT {
   @TempDir Path directory;
 

@@ -137,8 +137,13 @@ class SpringPropertiesReferenceTest {
 
   @Test
   void the_page_is_current() throws IOException {
+    // The page of options describes the settings that the agent has too.
+    List<String> options = Settings.all().stream().map(Setting::property).toList();
     for (Map.Entry<String, List<Property>> group :
-        properties().stream().collect(groupingBy(Property::group)).entrySet()) {
+        properties().stream()
+            .filter(property -> !options.contains(property.name()))
+            .collect(groupingBy(Property::group))
+            .entrySet()) {
       GeneratedPage.assertCurrent(
           inRepository("docs/reference/spring-properties.md"),
           group.getKey(),

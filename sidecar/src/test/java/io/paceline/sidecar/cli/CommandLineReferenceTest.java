@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.settings.Setting;
+import io.paceline.settings.Settings;
 import io.paceline.settings.ValueType;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.testing.GeneratedPage;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,15 +24,11 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Generates the reference of commands, options and exit codes from picocli's model. */
 class CommandLineReferenceTest {
   private static final Path REFERENCE = Path.of("../docs/reference");
-  private static final Pattern DEFAULT = Pattern.compile(" \\(default: (.*)\\)$");
 
-  /**
-   * Text in single quotes, a flag, an environment variable, a seed's form, or picocli's shell line.
-   */
+  /** Text in single quotes, a flag, an environment variable, or a seed's form. */
   private static final Pattern LITERAL =
       Pattern.compile(
-          "(?<!\\w)'(.+?)'(?!\\w)"
-              + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns|source <\\(.*\\))");
+          "(?<!\\w)'(.+?)'(?!\\w)" + "|(--[a-z-]+|\\$[A-Z_]+|HOST\\[:PORT]|[a-z]+:[A-Z]+|mdns)");
 
   private static final String CONNECTION = "--http-addr";
 
@@ -44,8 +40,6 @@ class CommandLineReferenceTest {
   @Test
   void the_page_of_commands_is_current() throws IOException {
     Path page = REFERENCE.resolve("command-line.md");
-    GeneratedPage.assertCurrent(
-        page, "overview", table("Command | Purpose", commands.stream().map(this::overviewRow)));
     GeneratedPage.assertCurrent(page, "connection", arguments(connectionOptions().stream()));
     GeneratedPage.assertCurrent(
         page, "commands", commands.stream().map(this::section).collect(joining("\n\n")));
@@ -62,7 +56,7 @@ class CommandLineReferenceTest {
       GeneratedPage.assertCurrent(
           REFERENCE.resolve("agent-options.md"),
           section,
-          table("Flag, variable, key | Default | Description", rows));
+          table("Option | Default | Description", rows));
     }
   }
 
@@ -84,29 +78,20 @@ class CommandLineReferenceTest {
             line -> PacelineCommand.commandLine().parseArgs(line.split(" ", 2)[1].split(" ")));
   }
 
-  private String overviewRow(CommandSpec command) {
-    return "[`%s`](#paceline-%1$s) | %s"
-        .formatted(command.name(), cell(description(command).get(0)));
-  }
-
   private String section(CommandSpec command) {
     List<String> parts = new ArrayList<>();
     parts.add("### paceline " + command.name());
     parts.add(markdown(String.join(" ", description(command))));
     if (command.findOption("--bind") != null) {
-      parts.add("```text\npaceline " + command.name() + " [OPTIONS]\n```");
-      parts.add("See [Agent options](agent-options.md).");
+      parts.add("See [Options](agent-options.md).");
       return String.join("\n\n", parts);
     }
-    parts.add("```text\n" + synopsis(command) + "\n```");
     if (!ownArguments(command).isEmpty()) {
+      parts.add("```text\n" + synopsis(command) + "\n```");
       parts.add(arguments(ownArguments(command).stream()));
     }
-    if (callsAgent(command)) {
-      parts.add("It takes the [options for calling an agent](#options-for-calling-an-agent).");
-    }
     if (!examples(command).isEmpty()) {
-      parts.add("Example:\n\n```sh\n" + String.join("\n", examples(command)) + "\n```");
+      parts.add("```sh\n" + String.join("\n", examples(command)) + "\n```");
     }
     return String.join("\n\n", parts);
   }
@@ -135,47 +120,33 @@ class CommandLineReferenceTest {
   }
 
   private String arguments(Stream<? extends ArgSpec> arguments) {
-    return table(
-        "Argument | Default | Description",
-        arguments.map(argument -> code(form(argument)) + " | " + defaultAndText(argument)));
+    return arguments
+        .map(
+            argument ->
+                "- `%s`: %s"
+                    .formatted(
+                        form(argument), markdown(sentences(List.of(argument.description())))))
+        .collect(joining("\n"));
   }
 
   private String agentRow(Setting<?> setting) {
     ValueType<?> type = setting.type();
-    String names =
-        code((setting.flag() + " " + type.label()).strip()) + "<br>" + code(setting.variable());
-    if (!setting.equals(AgentSettings.CONFIG)) {
-      names += "<br>" + code(setting.name() + ":");
-    }
-    List<String> help = new ArrayList<>(setting.help());
-    if (type.isRepeatable()) {
-      help.add(
-          type.separator().isEmpty()
-              ? "Repeat the option for several values."
-              : "Repeat the option for several values, or separate them with commas.");
-    }
+    String repetition = !type.isRepeatable() ? "" : type.separator().isEmpty() ? "..." : ",...";
+    String name = code((setting.flag() + " " + type.label()).strip() + repetition);
     String byDefault = type.equals(ValueType.SWITCH) ? "off" : AgentSettings.defaultText(setting);
-    return names + " | " + defaultAndText(byDefault, help);
+    return String.join(
+        " | ",
+        Settings.all().contains(setting) ? name : name + "†",
+        byDefault.matches("(?!off$|none$|all$)\\S+") ? code(byDefault) : cell(byDefault),
+        cell(sentences(setting.help())));
   }
 
-  /** The summary of an argument loses its default, which gets a cell of its own. */
-  private static String defaultAndText(ArgSpec argument) {
-    String[] description = argument.description();
-    Matcher stated = DEFAULT.matcher(description[0]);
-    String byDefault = stated.find() ? stated.group(1) : isSwitch(argument) ? "off" : "";
-    description[0] = stated.replaceFirst("");
-    return defaultAndText(byDefault, List.of(description));
-  }
-
-  /** Two cells. The summary becomes a sentence. */
-  private static String defaultAndText(String byDefault, List<String> help) {
+  /** Joins the lines of a help text, and makes a sentence of the first, which is a summary. */
+  private static String sentences(List<String> help) {
     String summary = help.get(0).replaceFirst("\\.?$", ".");
     List<String> sentences = new ArrayList<>(help);
     sentences.set(0, Character.toUpperCase(summary.charAt(0)) + summary.substring(1));
-    boolean literal = byDefault.matches("(?!off$|none$|all$)\\S+");
-    return (literal ? code(byDefault) : cell(byDefault))
-        + " | "
-        + cell(String.join(" ", sentences));
+    return String.join(" ", sentences);
   }
 
   private static String form(ArgSpec argument) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path SPECIFICATION = ROOT.resolve("docs/specification.md");
-  private static final Path SECURITY = ROOT.resolve("docs/reference/security-promises.md");
+  private static final Path SECURITY = ROOT.resolve("docs/explanation/security.md");
 
   /** The names of the test classes, by the number in their annotations. */
   private static final Map<String, Set<String>> TESTS = new TreeMap<>();
@@ -93,7 +93,7 @@ class PromisesTest {
   private static List<String> promises() throws IOException {
     List<String> numbers = new ArrayList<>();
     numbers.addAll(find("(?m)^### ([A-Z]\\d+)\\.", Files.readString(SPECIFICATION)));
-    numbers.addAll(find("(?m)^\\| ([A-Z]\\d+) \\|", Files.readString(SECURITY)));
+    numbers.addAll(find("\\*\\*([A-Z]\\d+)\\.\\*\\*", Files.readString(SECURITY)));
     return numbers;
   }
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.opentest4j.AssertionFailedError;
 
 /**
- * Keeps a Markdown page, or a region of one, equal to text that a test generates from the code.
+ * Keeps a file, or a region of a Markdown page, equal to text that a test generates from the code.
  *
  * <p>The page is committed, so that it can be read without a build. If it differs from the text,
  * the test fails and names the command that updates it: the same test, run with {@code
@@ -19,13 +19,6 @@ public final class GeneratedPage {
   private static final StackWalker STACK = StackWalker.getInstance(RETAIN_CLASS_REFERENCE);
 
   private GeneratedPage() {}
-
-  /** The whole page must be {@code text}, followed by a comment that names the update command. */
-  public static void assertCurrent(Path page, String text) throws IOException {
-    String command = updateCommand(STACK.getCallerClass());
-    String footer = "\n\n<!-- This page is generated. To update it, run: " + command + " -->\n";
-    compare(page, Files.exists(page) ? Files.readString(page) : "", text.strip() + footer, command);
-  }
 
   /**
    * The page must have {@code text} between the lines {@code <!-- generated: REGION -->} and {@code
@@ -45,7 +38,7 @@ public final class GeneratedPage {
     compare(page, actual, expected, updateCommand(STACK.getCallerClass()));
   }
 
-  /** The file must be exactly {@code text}. It is for formats that have no comments. */
+  /** The file must be exactly {@code text}. */
   public static void assertFileIsCurrent(Path file, String text) throws IOException {
     compare(file, Files.readString(file), text, updateCommand(STACK.getCallerClass()));
   }

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a test as evidence for numbered promises: the rules of {@code docs/specification.md}, and
- * those of {@code docs/reference/security-promises.md}. The build fails if a promise has no such
- * test, or if a test names a promise that does not exist.
+ * those of {@code docs/explanation/security.md}. The build fails if a promise has no such test, or
+ * if a test names a promise that does not exist.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.METHOD)

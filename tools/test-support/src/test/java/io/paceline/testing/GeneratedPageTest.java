@@ -48,10 +48,10 @@ class GeneratedPageTest {
   @Test
   void an_updated_page_is_current() throws IOException {
     update(true);
-    GeneratedPage.assertCurrent(page, "# New");
+    GeneratedPage.assertFileIsCurrent(page, "# New");
     update(false);
-    GeneratedPage.assertCurrent(page, "# New");
-    assertThat(page).content().startsWith("# New\n\n<!-- This page is generated.");
+    GeneratedPage.assertFileIsCurrent(page, "# New");
+    assertThat(page).hasContent("# New");
   }
 
   @Test
