@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * How a registration has reached its member (rule R8). Only the member sets it. It stays in the
  * member's registry and data directory.
  *
- * <p>Other members must know two kinds, so an instance of those carries the meta key {@value
+ * <p>Other members must know three kinds, so an instance of those carries the meta key {@value
  * #META}. The registry sets that key, and rejects it from any caller.
  *
  * @param name the name of an HTTP token, or the UID of a pod; empty for all others
@@ -26,7 +26,8 @@ public record Origin(Kind kind, String name) {
     JAVA(null),
     HTTP(null),
     FILE(null),
-    POD(null),
+    /** Another agent may copy such an instance when its member fails. */
+    POD("pod"),
     /** Every member serves the records of such an instance as they were sent. */
     DNS_UPDATE("dns-update"),
     /** Such an instance is a copy. It runs on another host, so it outlives its member. */

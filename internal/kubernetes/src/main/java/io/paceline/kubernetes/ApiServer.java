@@ -206,7 +206,7 @@ final class ApiServer implements AutoCloseable {
 
   private static void warmUp(KubernetesSerialization json) {
     PodResource sample = (PodResource) json.unmarshal(SAMPLE_EVENT, WatchEvent.class).getObject();
-    var unused = PodService.of(sample).get(0).instance(Optional.empty());
+    var unused = PodService.of("n", sample).get(0).instance(Optional.empty());
   }
 
   private Config clientConfig() {

@@ -15,6 +15,7 @@ final class FollowedNode implements AutoCloseable {
   final PodWatch watch;
   private final PodTimes times;
   private final Thread thread;
+  private volatile List<PodService> assumed = List.of();
   private OptionalLong handedOverAtNanos = OptionalLong.empty();
 
   /** Calls {@code onChange}, which must not block, after each change of the pods. */
@@ -34,9 +35,14 @@ final class FollowedNode implements AutoCloseable {
     return watch.hasList() && watch.outOfContact().compareTo(times.grace()) <= 0;
   }
 
-  /** Returns the services of the last known pods, or none before the first list. */
+  /** Returns the services of the last known pods. */
   List<PodService> services() {
-    return watch.services();
+    return watch.hasList() ? watch.services() : assumed;
+  }
+
+  /** Sets the services that count as the last known ones until the first list. */
+  void assume(List<PodService> services) {
+    assumed = services;
   }
 
   List<String> serviceNames() {

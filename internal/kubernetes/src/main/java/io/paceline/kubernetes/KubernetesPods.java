@@ -130,7 +130,7 @@ public final class KubernetesPods implements AutoCloseable {
     pods.own.start();
     try {
       if (pods.previous != Previous.HANDED_OVER) {
-        pods.own.watch.awaitFirstList();
+        pods.own.watch.awaitFirstList(times.firstList());
       }
       return pods;
     } catch (InterruptedException e) {
@@ -189,7 +189,9 @@ public final class KubernetesPods implements AutoCloseable {
     boolean stopping = phase != Phase.RUNNING;
     boolean serving = current && joined && !stopping;
     boolean mayRelease = own.mayRelease(!serving && isTakenOver(own, to.member(), agents));
-    released = !serving && (released || mayRelease || phase == Phase.NODE_SHUTDOWN);
+    // An instance that the stand-in has refused must not leave all others frozen at this agent.
+    boolean lastChance = handedOver.isDone() && agents.isHandedOver(own.name, own.name);
+    released = !serving && (released || mayRelease || lastChance || phase == Phase.NODE_SHUTDOWN);
 
     // Freshness is read before the pods, so that no service is called complete with an older list.
     Set<String> served = new TreeSet<>(serving ? Set.of(own.name) : Set.of());
@@ -258,6 +260,7 @@ public final class KubernetesPods implements AutoCloseable {
         standIns.put(node, new StandIn(node, server, times, passes::wake));
       }
     }
+    standIns.forEach((node, standIn) -> standIn.copyOnce(agents.suspectOn(node), member.catalog()));
   }
 
   /**

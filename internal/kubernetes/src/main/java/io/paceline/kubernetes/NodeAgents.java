@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
  * The agents of one Kubernetes cluster, as gossip shows them, and which of them is responsible for
  * each node. That is the node's own agent while it serves the node. Otherwise it is a
  * <i>stand-in</i>, chosen among the serving agents by rendezvous hashing (Thaler and Ravishankar,
- * 1998), so all members choose the same one without a message.
+ * 1998), so all members choose the same one without a message. If no agent serves, the API server
+ * is away. Then only the agents that do not respond get a stand-in, which is one of the others.
  *
  * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
  * whose pods it has registered and keeps current. Tags are small, so it has digests of their names.
@@ -27,16 +29,20 @@ final class NodeAgents {
   static final String TAG = "pl_pods";
 
   private record Agent(Member member, String node, String served) {
+    boolean responds() {
+      return member.status() == MemberStatus.ALIVE && !member.suspect() && !member.crashed();
+    }
+
     boolean serves(String someNode) {
-      return member.status() == MemberStatus.ALIVE
-          && !member.suspect()
-          && !member.crashed()
-          && served.contains(digest(someNode));
+      return responds() && served.contains(digest(someNode));
     }
   }
 
   private final Map<String, Agent> serving = new HashMap<>();
   private final List<Agent> away = new ArrayList<>();
+
+  /** The nodes whose agents may stand in. */
+  private final Set<String> candidates;
 
   NodeAgents(String cluster, List<Member> members) {
     for (Member member : members) {
@@ -54,6 +60,10 @@ final class NodeAgents {
       }
     }
     away.removeIf(agent -> serving.containsKey(agent.node));
+    candidates =
+        serving.isEmpty()
+            ? away.stream().filter(Agent::responds).map(Agent::node).collect(Collectors.toSet())
+            : serving.keySet();
   }
 
   static String tag(String cluster, String node, Collection<String> served) {
@@ -72,7 +82,7 @@ final class NodeAgents {
     return away.stream()
         .map(Agent::node)
         .distinct()
-        .filter(other -> isStandIn(node, other))
+        .filter(other -> !candidates.contains(other) && isStandIn(node, other))
         .toList();
   }
 
@@ -91,6 +101,14 @@ final class NodeAgents {
     return serving.containsKey(node) || away.stream().anyMatch(agent -> agent.node.equals(node));
   }
 
+  /** Returns the names of the node's agents that are suspect. */
+  Set<String> suspectOn(String node) {
+    return away.stream()
+        .filter(agent -> agent.node.equals(node) && agent.member.suspect())
+        .map(agent -> agent.member.name())
+        .collect(Collectors.toSet());
+  }
+
   /** Returns the names of the node's agents that were declared dead. */
   List<String> failedOn(String node) {
     return away.stream()
@@ -105,7 +123,7 @@ final class NodeAgents {
   }
 
   private boolean isStandIn(String candidate, String node) {
-    return serving.containsKey(candidate)
-        && RendezvousRank.isAmongFirst(1, candidate, node, serving.keySet());
+    return candidates.contains(candidate)
+        && RendezvousRank.isAmongFirst(1, candidate, node, candidates);
   }
 }

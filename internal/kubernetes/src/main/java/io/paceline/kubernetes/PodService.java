@@ -1,12 +1,14 @@
 package io.paceline.kubernetes;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.kubernetes.PodResource.Address;
 import io.paceline.kubernetes.PodResource.ReadinessGate;
 import io.paceline.validation.Names;
@@ -15,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One service of a pod that has Paceline's annotations and has not finished.
@@ -34,6 +38,7 @@ record PodService(
     Optional<ServiceInstance> described,
     List<PodProblem> problems,
     List<String> addresses,
+    String node,
     Optional<String> nodeAddress,
     boolean ready,
     boolean gated,
@@ -41,18 +46,25 @@ record PodService(
   static final String GATE = "paceline.io/registered";
   private static final String CHECK = "kubernetes-ready";
   private static final String UID = "k8s-pod-uid";
+  private static final String NAMESPACE = "k8s-namespace";
+  private static final String NAME = "pod-name";
+  private static final String NODE = "k8s-node-name";
+  private static final String NODE_ADDRESS = "k8s-node-address";
 
   /** A finished or evicted pod still shows its address, which another pod may have by now. */
-  static List<PodService> of(PodResource resource) {
+  static List<PodService> of(String node, PodResource resource) {
     String phase = resource.status.phase();
     if ("Succeeded".equals(phase) || "Failed".equals(phase)) {
       return List.of();
     }
     PodAnnotations annotations = new PodAnnotations(resource);
-    return annotations.services().stream().map(port -> of(resource, annotations, port)).toList();
+    return annotations.services().stream()
+        .map(port -> of(node, resource, annotations, port))
+        .toList();
   }
 
-  private static PodService of(PodResource resource, PodAnnotations annotations, String port) {
+  private static PodService of(
+      String node, PodResource resource, PodAnnotations annotations, String port) {
     ObjectMeta metadata = resource.getMetadata();
     Pod pod = new Pod(metadata.getNamespace(), metadata.getName(), metadata.getUid());
     Optional<ServiceInstance> described = Optional.empty();
@@ -71,10 +83,51 @@ record PodService(
         described,
         List.copyOf(problems),
         addresses.stream().map(Address::ip).toList(),
+        node,
         status.hostIPs().stream().map(Address::ip).findFirst(),
         status.isTrue("Ready"),
         resource.spec.readinessGates().contains(new ReadinessGate(GATE)) && !status.isTrue(GATE),
         Optional.ofNullable(metadata.getDeletionTimestamp()).map(Instant::parse));
+  }
+
+  /** Returns the pods of a node as these members have registered them. It reads every instance. */
+  static List<PodService> registeredBy(Set<String> members, String node, CatalogSnapshot catalog) {
+    return catalog.services().stream()
+        .flatMap(service -> service.entries().stream())
+        .filter(entry -> members.contains(entry.node().name()))
+        .map(ServiceEntry::instance)
+        .filter(Origin.Kind.POD::marks)
+        .filter(instance -> node.equals(instance.meta().get(NODE)))
+        .map(instance -> copyOf(node, instance))
+        .toList();
+  }
+
+  private static PodService copyOf(String node, ServiceInstance instance) {
+    Map<String, String> meta = instance.meta();
+    ServiceInstance described =
+        ServiceInstance.builder(instance.service())
+            .port(instance.port())
+            .transport(instance.transport())
+            .tags(instance.tags())
+            .attributes(instance.attributes())
+            .checks(instance.checks().stream().filter(CheckReport::isMaintenance).toList())
+            .build();
+    Stream<String> tagged = instance.taggedAddresses().values().stream().map(HostAndPort::host);
+    return new PodService(
+        new Pod(
+            meta.getOrDefault(NAMESPACE, ""),
+            meta.getOrDefault(NAME, ""),
+            meta.getOrDefault(UID, "")),
+        instance.id(),
+        Optional.of(described),
+        List.of(),
+        Stream.concat(instance.address().stream(), tagged).distinct().toList(),
+        node,
+        Optional.ofNullable(meta.get(NODE_ADDRESS)),
+        instance.checks().stream()
+            .anyMatch(check -> check.id().equals(CHECK) && check.status() == HealthStatus.PASSING),
+        false,
+        instance.drainingUntil());
   }
 
   /**
@@ -86,6 +139,7 @@ record PodService(
         description ->
             catalog.lookup(description.service()).entries().stream()
                 .map(ServiceEntry::instance)
+                .filter(Origin.Kind.POD::marks)
                 .filter(other -> other.id().equals(id) && pod.uid().equals(other.meta().get(UID)))
                 .findAny()
                 .map(
@@ -136,10 +190,7 @@ record PodService(
             .attributes(description.attributes())
             .address(addresses.get(0))
             .taggedAddresses(tagged)
-            .meta(
-                new TreeMap<>(
-                    Map.of(
-                        "k8s-namespace", pod.namespace(), "pod-name", pod.name(), UID, pod.uid())))
+            .meta(meta())
             .putCheck(
                 CheckReport.builder(CHECK, ready ? HealthStatus.PASSING : HealthStatus.CRITICAL)
                     .name("Kubernetes readiness")
@@ -147,6 +198,14 @@ record PodService(
                     .output(ready ? "the pod is ready" : "the pod is not ready")
                     .build());
     terminatesAt.ifPresent(instance::drainingUntil);
-    return instance.build();
+    return Origin.Kind.POD.mark(instance.build());
+  }
+
+  private Map<String, String> meta() {
+    Map<String, String> meta =
+        new TreeMap<>(
+            Map.of(NAMESPACE, pod.namespace(), NAME, pod.name(), UID, pod.uid(), NODE, node));
+    nodeAddress.ifPresent(address -> meta.put(NODE_ADDRESS, address));
+    return meta;
   }
 }

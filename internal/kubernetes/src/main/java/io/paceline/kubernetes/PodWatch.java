@@ -7,9 +7,7 @@ import io.paceline.ratelimit.Backoff;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +26,6 @@ import org.slf4j.LoggerFactory;
 final class PodWatch implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(PodWatch.class);
 
-  /** Nine times the kubelet's default limit of all pods. */
-  static final int PODS_MAX = 1000;
-
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
 
   /** The server's end of a watch brings a bookmark, which keeps the resource version usable. */
@@ -46,7 +41,7 @@ final class PodWatch implements Runnable {
 
   // Guarded by this.
   private final TokenBucket limitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
-  private Map<String, List<PodService>> pods = new HashMap<>();
+  private NodePods pods = new NodePods();
   private String version = "";
   private @Nullable Events current;
   private boolean inContact;
@@ -67,15 +62,15 @@ final class PodWatch implements Runnable {
   }
 
   synchronized List<PodService> services() {
-    return pods.values().stream().flatMap(List::stream).toList();
+    return pods.services();
   }
 
   boolean hasList() {
     return listed.getCount() == 0;
   }
 
-  void awaitFirstList() throws InterruptedException {
-    var unused = listed.await(times.firstList().toMillis(), TimeUnit.MILLISECONDS);
+  void awaitFirstList(Duration limit) throws InterruptedException {
+    var unused = listed.await(limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The time since a failure was noticed, or since the start; zero while a watch is open. */
@@ -112,8 +107,8 @@ final class PodWatch implements Runnable {
   }
 
   private void list() throws IOException, InterruptedException {
-    Map<String, List<PodService>> found = new HashMap<>();
-    String at = server.list(node, pod -> put(found, pod, PodService.of(pod)));
+    NodePods found = new NodePods();
+    String at = server.list(node, pod -> put(found, pod, PodService.of(node, pod)));
     synchronized (this) {
       pods = found;
       version = at;
@@ -179,17 +174,17 @@ final class PodWatch implements Runnable {
     }
   }
 
-  private synchronized void put(
-      Map<String, List<PodService>> into, PodResource pod, List<PodService> kept) {
-    String id = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
-    if (kept.isEmpty()) {
-      into.remove(id);
-    } else if (into.size() < PODS_MAX || into.containsKey(id)) {
-      into.put(id, kept);
-    } else {
+  private synchronized void put(NodePods into, PodResource pod, List<PodService> kept) {
+    String namespace = pod.getMetadata().getNamespace();
+    String name = pod.getMetadata().getName();
+    if (!into.put(namespace, name, kept)) {
       ignored++;
       if (limitLogs.tryTake(System.nanoTime())) {
-        log.error("ignoring {}: {} has more than {} annotated pods", id, node, PODS_MAX);
+        log.error(
+            "ignoring {}/{}: its namespace has too many annotated pods on {}",
+            namespace,
+            name,
+            node);
       }
     }
   }
@@ -205,7 +200,7 @@ final class PodWatch implements Runnable {
           return;
         }
         if (action != Action.BOOKMARK) {
-          put(pods, pod, action == Action.DELETED ? List.of() : PodService.of(pod));
+          put(pods, pod, action == Action.DELETED ? List.of() : PodService.of(node, pod));
         }
         version = pod.getMetadata().getResourceVersion();
       }

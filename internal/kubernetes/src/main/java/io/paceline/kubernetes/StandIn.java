@@ -1,9 +1,13 @@
 package io.paceline.kubernetes;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +28,7 @@ final class StandIn implements AutoCloseable {
   private final TokenBucket lookups = TokenBucket.onePer(LOOKUP_INTERVAL);
   private volatile boolean running;
   private volatile boolean deleted;
+  private boolean hasCopied; // confined to the caller of copyOnce
 
   /** Calls {@code onChange}, which must not block, after each change of the pods or the state. */
   StandIn(String name, ApiServer server, PodTimes times, Runnable onChange) {
@@ -35,7 +40,18 @@ final class StandIn implements AutoCloseable {
     thread.start();
   }
 
-  /** Returns whether the pods are listed and the kubelet runs, so that they may be offered. */
+  /**
+   * Saves the pods that the node's agent has registered, before gossip hides them. They are offered
+   * if the API server is away too, as a Service keeps its last endpoints.
+   */
+  void copyOnce(Set<String> agents, ServiceCatalog catalog) {
+    if (!hasCopied && !agents.isEmpty() && !node.watch.hasList()) {
+      hasCopied = true;
+      node.assume(PodService.registeredBy(agents, node.name, catalog.snapshot()));
+    }
+  }
+
+  /** Returns whether the pods are known and the kubelet runs, so that they may be offered. */
   boolean isRunning() {
     return running;
   }
@@ -49,16 +65,23 @@ final class StandIn implements AutoCloseable {
     boolean responded = false;
     try {
       while (true) {
-        node.watch.awaitFirstList();
+        node.watch.awaitFirstList(PROBE_INTERVAL);
+        boolean listed = node.watch.hasList();
+        Optional<String> address = node.address();
         // If no pod shows the node's address, nothing speaks against the API server's list.
-        boolean responds = node.watch.hasList() && node.address().map(Kubelet::runsAt).orElse(true);
+        boolean responds = address.map(Kubelet::runsAt).orElse(listed);
         running = responds || responded; // one failed probe may be a restart of the kubelet
         responded = responds;
-        onChange.run();
-        if ((!running || node.services().isEmpty()) && lookups.tryTake(System.nanoTime())) {
-          lookUp();
+        if (!running && address.isPresent()) {
+          node.assume(List.of()); // after a reboot, the kubelet would run without these pods
         }
-        TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL.toMillis());
+        onChange.run();
+        if (listed) {
+          if ((!running || node.services().isEmpty()) && lookups.tryTake(System.nanoTime())) {
+            lookUp();
+          }
+          TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL.toMillis());
+        }
       }
     } catch (InterruptedException e) {
       log.debug("stopped probing {}", node.name);

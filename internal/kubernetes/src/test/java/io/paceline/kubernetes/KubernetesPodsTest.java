@@ -52,6 +52,7 @@ class KubernetesPodsTest {
   @TempDir Path directory;
   private final String node = "node-" + ++nodes;
   private Duration firstList = PATIENCE;
+  private Duration handOver = PATIENCE;
   private ApiServerPath network;
   private GossipNode member;
   private KubernetesPods pods;
@@ -110,7 +111,7 @@ class KubernetesPodsTest {
         ofMillis(200),
         PATIENCE,
         ofMillis(500),
-        PATIENCE);
+        handOver);
   }
 
   /** Starts, and waits for the first watch. */
@@ -398,9 +399,11 @@ class KubernetesPodsTest {
     private void startAgent(List<String> seeds) throws IOException {
       URI server = URI.create("https://127.0.0.1:" + path.port() + "/");
       PodsConfig config =
-          new PodsConfig(name, server, directory, List.of("default:web"), Optional.empty());
+          new PodsConfig(name, server, directory, List.of("default:*"), Optional.empty());
       agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
-      agent = GossipNode.bind(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).build());
+      agent =
+          GossipNode.bind(
+              GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).agent(true).build());
       agentPods.registerIn(agent);
       agent.startGossip();
     }
@@ -474,6 +477,31 @@ class KubernetesPodsTest {
 
     other.kubelet.close();
     await(() -> web().entries().isEmpty());
+  }
+
+  @Test
+  void without_an_api_server_the_last_known_pods_of_a_killed_agent_stay() throws Exception {
+    OtherNode other = new OtherNode();
+    network.cut();
+
+    other.killAgent();
+    await(() -> onlyOwnerIs(node) && !web().freshness().isCurrent());
+    assertThat(only().health()).isEqualTo(HealthStatus.PASSING);
+
+    other.kubelet.close();
+    await(() -> web().entries().isEmpty());
+  }
+
+  @Test
+  void a_pod_that_the_stand_in_refuses_does_not_prevent_the_handover_of_others() throws Exception {
+    handOver = PodTimes.DEFAULT.handOver();
+    OtherNode other = new OtherNode();
+    api.create(pod("refused").annotate("service", "billing").node(other.name));
+    await(() -> other.agentPods.status().registered() == 2);
+
+    other.agentPods.handOver();
+
+    await(() -> onlyOwnerIs(node) && web().freshness().isCurrent());
   }
 
   @Test

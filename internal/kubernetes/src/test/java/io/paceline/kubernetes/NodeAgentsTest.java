@@ -36,6 +36,13 @@ class NodeAgentsTest {
   }
 
   @Test
+  void without_an_api_server_only_an_agent_that_does_not_respond_gets_a_stand_in() {
+    NodeAgents agents = agents(agent("k", "a"), agent("k", "b"), agent("k", "c").suspect(true));
+
+    assertThat(List.of("a", "b", "c")).flatMap(agents::assignedTo).containsExactly("c");
+  }
+
+  @Test
   void agents_of_another_kubernetes_cluster_and_invalid_tags_are_ignored() {
     NodeAgents agents = agents(agent("k", "a", "a"), agent("other", "b"), agent("k", "../secrets"));
 

@@ -7,6 +7,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.kubernetes.PodReconciler.Outcome;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,6 +166,21 @@ class PodReconcilerTest {
     assertThat(reconcile(web, new TestPod("ungated", "web")).openGates())
         .extracting(Pod::name)
         .containsExactly("web-1");
+  }
+
+  @Test
+  void a_copy_from_the_catalog_has_the_same_instances_and_none_that_a_client_has_forged() {
+    reconcile(
+        web.addresses("fd00::1", "10.0.0.1").nodeAddress("192.0.2.1").annotate("tags", "v2"),
+        new TestPod("web-2", "web").ready(false).annotate("attribute-path", "/"));
+    List<ServiceInstance> original = reconciler.instances();
+    registry.register(Origin.unmarked(original.get(0)).toBuilder().id("forged").build()).join();
+
+    List<PodService> copy = PodService.registeredBy(Set.of("a"), "n", node.catalog().snapshot());
+    reconcile();
+    reconciler.reconcile(copy);
+
+    assertThat(reconciler.instances()).hasSize(2).hasSameElementsAs(original);
   }
 
   @Test

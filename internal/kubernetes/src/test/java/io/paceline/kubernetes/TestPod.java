@@ -99,6 +99,6 @@ final class TestPod {
   /** As the agent reads it. */
   List<PodService> read() {
     metadata.putIfAbsent("uid", "uid-of-" + name);
-    return PodService.of(ApiServer.serialization().unmarshal(json(), PodResource.class));
+    return PodService.of("n", ApiServer.serialization().unmarshal(json(), PodResource.class));
   }
 }
