@@ -36,6 +36,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- ChartFeaturesIT runs its applications in pods. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>spring-cloud-example</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
       <scope>test</scope>

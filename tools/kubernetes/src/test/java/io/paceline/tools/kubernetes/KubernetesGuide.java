@@ -11,10 +11,12 @@ import java.util.stream.Stream;
  * once. Thread-safe.
  */
 final class KubernetesGuide {
+  private static final String HOW_TO = "docs/how-to/operate-in-kubernetes.md";
+
   private final List<Block> remaining = new ArrayList<>();
 
   KubernetesGuide() {
-    Stream.of("docs/tutorials/kubernetes.md", "docs/how-to/operate-in-kubernetes.md")
+    Stream.of("docs/tutorials/kubernetes.md", HOW_TO)
         .flatMap(page -> MarkdownPage.read(page).blocks().stream())
         .filter(block -> block.language().equals("sh"))
         .forEach(remaining::add);
@@ -27,9 +29,21 @@ final class KubernetesGuide {
     return next.text();
   }
 
-  /** The next block under a heading, without taking it. */
-  synchronized String peek(String heading) {
-    return next(heading).text();
+  /** The tutorial's steps that follow the build of the image, without taking them. */
+  synchronized List<String> tutorial() {
+    return remaining.stream()
+        .filter(block -> block.heading().matches("[2-9]\\. .*"))
+        .map(Block::text)
+        .toList();
+  }
+
+  /** The YAML under a heading of the how-to guide. */
+  String yaml(String heading) {
+    return MarkdownPage.read(HOW_TO).blocks().stream()
+        .filter(block -> block.heading().equals(heading) && block.language().equals("yaml"))
+        .findFirst()
+        .orElseThrow()
+        .text();
   }
 
   private Block next(String heading) {

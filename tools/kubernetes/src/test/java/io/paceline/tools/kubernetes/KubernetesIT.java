@@ -1,9 +1,10 @@
 package io.paceline.tools.kubernetes;
 
+import static io.paceline.tools.kubernetes.LocalKubernetes.FAMILY;
 import static io.paceline.tools.kubernetes.LocalKubernetes.NODES;
+import static io.paceline.tools.kubernetes.LocalKubernetes.patiently;
 import static java.lang.System.currentTimeMillis;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
@@ -13,7 +14,6 @@ import io.paceline.tools.kubernetes.WebTraffic.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Extended
 @Tag("kubernetes")
 class KubernetesIT {
-  private static final String FAMILY = System.getProperty("kubernetes.family", "ipv4");
   private static final boolean FAULTS = Boolean.getBoolean("kubernetes.faults");
   private static final String AGENTS = "pods -n paceline -l app.kubernetes.io/component=agent";
 
@@ -80,13 +78,13 @@ class KubernetesIT {
   }
 
   private void followGuide() {
-    assertAllAlive(run("2. Install the chart"), 3);
+    step("the tutorial, which is then repeated", () -> guide.tutorial().forEach(cluster::shell));
     String secrets = secrets();
-    String forward = "3. Send queries for `.consul` to the agents";
-    cluster.shell(guide.peek(forward)); // it can be repeated
-    run(forward);
+    assertAllAlive(run("2. Install the chart"), 3);
+    run("3. Send queries for `.consul` to the agents");
     assertThat(run("4. Register pods, and call them")).containsPattern("(?m)^web-\\S+$");
-    callers.add(WebTraffic.fromPod(cluster));
+    WebTraffic.createPod(cluster, "n3");
+    callers.add(WebTraffic.fromPod(cluster, "web"));
 
     upgradeAgents("Join from outside the cluster", "to the nodes' network");
     run("Join from outside the cluster");
@@ -106,11 +104,6 @@ class KubernetesIT {
     evaluations.forEach(Runnable::run);
     assertThat(run("Rotate the gossip key")).containsOnlyOnce("4 of 4");
 
-    try (WebTraffic service = WebTraffic.throughService(cluster)) {
-      new OverlappingEvents(cluster, callers.get(0), service)
-          .compare(FAULTS, softly)
-          .forEach(table::add);
-    }
     if (FAULTS) {
       step("kill each agent", this::killEachAgent);
       step("crash and reboot a node", this::crashAndRebootNode);
@@ -315,7 +308,7 @@ class KubernetesIT {
     }
     Set<String> lost = addresses(onNode);
     assertThat(lost).as("pods of web on n2").isNotEmpty();
-    cluster.shell("kubectl cordon n2");
+    cluster.shell("kubectl cordon n2; kubectl expose deployment web");
     long crashedMillis;
     long removedMillis;
     try (TimedOutput slices =
@@ -457,10 +450,6 @@ class KubernetesIT {
   private void report(
       String row, WebTraffic caller, @FormatString String format, Object... values) {
     table.add("| %s | %s | %s |".formatted(row, caller.place(), String.format(format, values)));
-  }
-
-  private static ConditionFactory patiently() {
-    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
   }
 
   private void printState() {

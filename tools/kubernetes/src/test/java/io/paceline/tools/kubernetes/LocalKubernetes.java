@@ -1,6 +1,7 @@
 package io.paceline.tools.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -8,11 +9,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * The cluster of the script {@code cluster}: the nodes n1 to n3, and a machine outside. Commands
@@ -23,6 +26,12 @@ final class LocalKubernetes implements AutoCloseable {
   static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
   static final List<String> NODES = List.of("n1", "n2", "n3");
 
+  /** The addresses of the cluster: ipv4, ipv6 or dual. */
+  static final String FAMILY = System.getProperty("kubernetes.family", "ipv4");
+
+  static final String UPGRADE =
+      "helm upgrade paceline deploy/helm/paceline -n paceline --reset-then-reuse-values";
+
   private static final String IMAGE = "registry.example.com/paceline:0.1.0";
   private static final long COMMAND_MINUTES_MAX = 10;
 
@@ -30,9 +39,6 @@ final class LocalKubernetes implements AutoCloseable {
   private final Path folder;
   private final Map<String, String> environment = new HashMap<>();
 
-  /**
-   * @param family ipv4, ipv6 or dual
-   */
   LocalKubernetes(String family, Path temporary) throws IOException {
     ipv6 = family.equals("ipv6");
     folder = temporary;
@@ -46,7 +52,7 @@ final class LocalKubernetes implements AutoCloseable {
     Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
 
     environment.put("PATH", command.getParent() + ":" + System.getenv("PATH"));
-    environment.put("KUBE_NAME", "test");
+    environment.put("KUBE_NAME", System.getenv().getOrDefault("KUBE_NAME", "test"));
     environment.put("KUBE_FAMILY", family);
     environment.put("KUBERNETES_DIR", RealProgram.KUBERNETES.path().toString());
     environment.put("HELM_BIN", RealProgram.HELM.path().toString());
@@ -56,6 +62,10 @@ final class LocalKubernetes implements AutoCloseable {
     environment.put("DNS_ADDRESS", ipv6 ? "fd96::53" : "10.96.0.53");
     environment.put("POD_NETWORK", ipv6 ? "fd44::/16" : "10.244.0.0/16");
     environment.put("OWN_ADDRESS", ipv6 ? "fd77::1" : "198.19.0.1");
+  }
+
+  static ConditionFactory patiently() {
+    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
   }
 
   /** Starts the cluster, in place of one that a killed test has left, and loads the image. */

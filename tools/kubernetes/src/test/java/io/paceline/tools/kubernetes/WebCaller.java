@@ -24,9 +24,9 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * A process that looks up the service web ten times a second, and calls one of the addresses. It
- * has no cache and never retries. For comparison, it can call the address of a Service instead. It
- * prints a line for each lookup: see {@link WebTraffic.Sample}.
+ * A process that looks up a service ten times a second, and calls one of the addresses. It has no
+ * cache and never retries. For comparison, it can call the address of a Service instead. It prints
+ * a line for each lookup: see {@link WebTraffic.Sample}.
  */
 final class WebCaller {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -36,24 +36,24 @@ final class WebCaller {
 
   static final int WEB_PORT = 8080;
 
-  private static final Name WEB = Name.fromConstantString("web.service.consul.");
-
+  private final Name name;
   private final SimpleResolver resolver;
   private final int type;
 
-  private WebCaller(InetSocketAddress server, int type) {
+  private WebCaller(InetSocketAddress server, int type, String service) {
+    this.name = Name.fromConstantString(service + ".service.consul.");
     this.resolver = new SimpleResolver(server);
     this.type = type;
     resolver.setTimeout(TIMEOUT);
   }
 
   /**
-   * Takes the address and the port of a DNS server, and the type of record. With the port of web,
-   * the address is that of a Service.
+   * Takes the address and the port of a DNS server, the type of record, and the service. With the
+   * port of web, the address is that of a Service.
    */
   public static void main(String[] arguments) {
     InetSocketAddress server = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
-    WebCaller caller = new WebCaller(server, Type.value(arguments[2]));
+    WebCaller caller = new WebCaller(server, Type.value(arguments[2]), arguments[3]);
     ExecutorService threads = Executors.newCachedThreadPool(); // a slow call delays no other
     for (long next = System.nanoTime(); !System.out.checkError(); next += PERIOD.toNanos()) {
       LockSupport.parkNanos(next - System.nanoTime());
@@ -83,7 +83,7 @@ final class WebCaller {
 
   private String lookUp(List<String> addresses) {
     try {
-      Message response = resolver.send(Message.newQuery(Record.newRecord(WEB, type, DClass.IN)));
+      Message response = resolver.send(Message.newQuery(Record.newRecord(name, type, DClass.IN)));
       for (Record record : response.getSection(Section.ANSWER)) {
         InetAddress address =
             record instanceof ARecord a ? a.getAddress() : ((AAAARecord) record).getAddress();

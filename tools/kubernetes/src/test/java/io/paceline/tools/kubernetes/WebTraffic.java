@@ -53,23 +53,31 @@ final class WebTraffic implements AutoCloseable {
     awaitSample(System.currentTimeMillis(), sample -> !sample.callFailed());
   }
 
-  /** A caller in the network namespace of a new pod on n3. It asks CoreDNS, which is on n1. */
-  static WebTraffic fromPod(LocalKubernetes cluster) {
+  /** Creates the pod of the callers. */
+  static void createPod(LocalKubernetes cluster, String node) {
     cluster.shell(
         """
-        kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "n3"}}' -- sleep 86400
+        kubectl run caller --image busybox:1.37 --overrides '{"spec": {"nodeName": "%s"}}' -- sleep 86400
         kubectl wait pod/caller --for condition=Ready --timeout 3m
-        """);
-    return inPod(cluster, "pod", cluster.isIpv6() ? "fd96::10" : "10.96.0.10", 53);
+        """
+            .formatted(node));
   }
 
-  /** A caller in the same pod that uses a new ClusterIP Service instead of Paceline. */
-  static WebTraffic throughService(LocalKubernetes cluster) {
-    String address = cluster.shell("kubectl expose deployment web -o jsonpath='{.spec.clusterIP}'");
-    return inPod(cluster, "Service", address, WebCaller.WEB_PORT);
+  /** A caller in the network namespace of that pod. It asks CoreDNS, which is on n1. */
+  static WebTraffic fromPod(LocalKubernetes cluster, String service) {
+    return inPod(cluster, "pod", service, cluster.isIpv6() ? "fd96::10" : "10.96.0.10", 53);
   }
 
-  private static WebTraffic inPod(LocalKubernetes cluster, String place, String server, int port) {
+  /** A caller in the same pod that uses a ClusterIP Service instead of Paceline. */
+  static WebTraffic throughService(LocalKubernetes cluster, String service) {
+    String address =
+        cluster.shell("kubectl get service " + service + " -o jsonpath='{.spec.clusterIP}'");
+    return inPod(cluster, "Service", service, address, WebCaller.WEB_PORT);
+  }
+
+  private static WebTraffic inPod(
+      LocalKubernetes cluster, String place, String service, String server, int port) {
+    String node = cluster.shell("kubectl get pod caller -o jsonpath='{.spec.nodeName}'");
     String container =
         cluster.shell(
             "kubectl get pod caller -o jsonpath='{.status.containerStatuses[0].containerID}'"
@@ -77,23 +85,29 @@ final class WebTraffic implements AutoCloseable {
     String pid =
         cluster.run(
             "on",
-            "n3",
+            node,
             "cat",
             "/run/containerd/io.containerd.runtime.v2.task/k8s.io/" + container + "/init.pid");
-    return start(cluster, place, server, port, "on", "n3", "nsenter", "--net", "--target", pid);
+    return start(
+        cluster, place, service, server, port, "on", node, "nsenter", "--net", "--target", pid);
   }
 
   /** A caller on the machine outside. It asks the agent of that machine. */
   static WebTraffic fromOutside(LocalKubernetes cluster) {
-    return start(cluster, "outside", "127.0.0.1", 8600, "outside");
+    return start(cluster, "outside", "web", "127.0.0.1", 8600, "outside");
   }
 
   private static WebTraffic start(
-      LocalKubernetes cluster, String place, String server, int port, String... prefix) {
+      LocalKubernetes cluster,
+      String place,
+      String service,
+      String server,
+      int port,
+      String... prefix) {
     List<String> words = new ArrayList<>(List.of(prefix));
     words.addAll(List.of(LocalKubernetes.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     words.addAll(List.of("-cp", System.getProperty("java.class.path"), WebCaller.class.getName()));
-    words.addAll(List.of(server, Integer.toString(port), cluster.isIpv6() ? "AAAA" : "A"));
+    words.addAll(List.of(server, Integer.toString(port), cluster.isIpv6() ? "AAAA" : "A", service));
     return new WebTraffic(place, cluster.follow(words.toArray(String[]::new)));
   }
 
@@ -115,17 +129,33 @@ final class WebTraffic implements AutoCloseable {
    */
   List<Sample> between(long fromMillis, long toMillis) {
     awaitSample(toMillis + WebCaller.TIMEOUT.toMillis(), sample -> true);
-    return samples().stream()
-        .filter(sample -> sample.sentMillis >= fromMillis && sample.sentMillis < toMillis)
+    return samplesSince(fromMillis).stream()
+        .filter(sample -> sample.sentMillis < toMillis)
         .toList();
+  }
+
+  /** Prints when and why calls failed in a period, and returns their number. */
+  int reportFailures(long fromMillis, long toMillis) {
+    List<Sample> failed =
+        between(fromMillis, toMillis).stream().filter(Sample::callFailed).toList();
+    failed.stream()
+        .collect(
+            Collectors.groupingBy(
+                sample -> sample.isAnswered() ? sample.call : sample.status,
+                Collectors.summarizingLong(sample -> sample.sentMillis - fromMillis)))
+        .forEach(
+            (cause, times) ->
+                System.out.printf(
+                    "  %s: %d from %d to %d ms: %s%n",
+                    place, times.getCount(), times.getMin(), times.getMax(), cause));
+    return failed.size();
   }
 
   /** Waits for a matching lookup that is sent after a moment. */
   void awaitSample(long afterMillis, Predicate<Sample> condition) {
     await("a lookup from " + place)
         .atMost(PATIENCE)
-        .until(
-            () -> samples().stream().filter(s -> s.sentMillis > afterMillis).anyMatch(condition));
+        .until(() -> samplesSince(afterMillis).stream().anyMatch(condition));
   }
 
   /**
@@ -145,11 +175,13 @@ final class WebTraffic implements AutoCloseable {
     return first.answeredMillis - changedMillis;
   }
 
-  private List<Sample> samples() {
+  private List<Sample> samplesSince(long fromMillis) {
     return output.lines().stream()
+        .filter(line -> line.atMillis() >= fromMillis)
         .map(TimedOutput.Line::text)
         .filter(text -> text.startsWith("sample|"))
         .map(Sample::parse)
+        .filter(sample -> sample.sentMillis >= fromMillis)
         .sorted(Comparator.comparingLong(Sample::sentMillis))
         .toList();
   }

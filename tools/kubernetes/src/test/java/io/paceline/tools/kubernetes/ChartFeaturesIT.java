@@ -1,0 +1,198 @@
+package io.paceline.tools.kubernetes;
+
+import static io.paceline.tools.kubernetes.LocalKubernetes.UPGRADE;
+import static io.paceline.tools.kubernetes.LocalKubernetes.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.Extended;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Uses the optional features in a real cluster with IPv4, with the YAML of the how-to guide. It is
+ * one test, because the cluster takes minutes to start.
+ */
+@Extended
+@Tag("kubernetes")
+class ChartFeaturesIT {
+  private static final String IN_POD = "kubectl exec deployment/web -- ";
+
+  private final KubernetesGuide guide = new KubernetesGuide();
+  private final Path folder;
+  private final LocalKubernetes cluster;
+
+  ChartFeaturesIT(@TempDir Path folder) throws IOException {
+    this.folder = folder;
+    cluster = new LocalKubernetes("ipv4", folder);
+  }
+
+  @Test
+  void the_optional_features_work_as_documented() throws IOException {
+    try (cluster) {
+      cluster.start();
+      guide.tutorial().forEach(cluster::shell);
+      stopRolloutAtGate();
+      callThroughNodeAddress();
+      runSpringApplications();
+      useTlsConsulAndLink();
+      upgradeWhileNodeIsDown();
+      deleteNode();
+    }
+  }
+
+  private void stopRolloutAtGate() {
+    cluster.shell(UPGRADE + " --set agent.pods.readinessGates=true");
+    cluster.shell(
+        """
+        kubectl patch deployment web -p 'spec: {template: {spec: {readinessGates: [{conditionType: paceline.io/registered}]}}}'
+        kubectl rollout status deployment/web
+        kubectl patch deployment web -p 'spec: {template: {metadata: {annotations: {paceline.io/port: typo}}}}'
+        """);
+    awaitOutput("kubectl get events", "InvalidAnnotation");
+    awaitOutput(
+        "kubectl get pods -o custom-columns=:.metadata.annotations,:.status.conditions[*].reason",
+        "typo.* ReadinessGatesNotReady");
+    awaitOutput(IN_POD + "nslookup -type=a web.service.consul.", "(?s)(Name:.*){3}");
+    cluster.shell("kubectl rollout undo deployment/web");
+  }
+
+  private void callThroughNodeAddress() {
+    cluster.shell(
+        """
+        kubectl create namespace staging
+        kubectl -n staging wait serviceaccount/default --for create
+        kubectl -n staging apply -f - <<'END'
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: edge, annotations: {paceline.io/service: web, paceline.io/address: node}}
+        spec:
+          nodeName: n3
+          containers:
+            - {name: web, image: "busybox:1.37", command: [httpd, -f, -h, /etc], ports: [{containerPort: 80, hostPort: 18080}]}
+        END
+        """);
+    awaitOutput(
+        "cluster on n1 dig @$DNS_ADDRESS web-staging.service.consul SRV",
+        "(?s) 18080 .*\\sA\\s+198.19.0.13");
+    awaitOutput("curl -fsS http://198.19.0.13:18080/hostname", "edge");
+  }
+
+  /** The applications of the Spring tutorial: a member calls one that uses its node's agent. */
+  private void runSpringApplications() throws IOException {
+    cluster.shell(
+        UPGRADE
+            + " --set 'sidecar.namespaces={default}'"
+            + " --set 'tokens.orders.namespace=default,tokens.orders.rights=read\\,register:orders'");
+    cluster.shell(
+        "mkdir -p java/opt/lib; tar -xf $JDK_ROOT -C java; tr : '\\n' <<<'%s' | grep 'jar$' | xargs -d '\\n' cp -n -t java/opt/lib"
+            .formatted(System.getProperty("java.class.path")));
+    startApplication("orders", "OrdersApplication", "Through the node's agent");
+    startApplication("shop", "ShopApplication", "As a member");
+
+    awaitOutput(IN_POD + "wget -qO- http://shop.service.consul:8080/ask", "orders says: hello");
+
+    cluster.shell("kubectl delete pod orders shop; rm -r java");
+    awaitOutput("cluster on n1 dig @$DNS_ADDRESS orders.service.consul", "NXDOMAIN");
+    awaitOutput("cluster on n1 dig @$DNS_ADDRESS shop.service.consul", "NXDOMAIN");
+  }
+
+  /** The JDK and the jars are mounted, which saves building an image. */
+  private void startApplication(String name, String main, String heading) throws IOException {
+    Files.writeString(folder.resolve("patch.yaml"), guide.yaml(heading));
+    cluster.shell(
+        """
+        kubectl patch --local -f - --patch-file patch.yaml -o yaml <<END | kubectl apply -f -
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %1$s}
+        spec:
+          containers:
+            - name: orders
+              image: busybox:1.37
+              command: [/opt/java/openjdk/bin/java, "-XX:TieredStopAtLevel=1", -cp, /opt/lib/*]
+              args: [com.example.%1$s.%2$s, --spring.application.name=%1$s]
+              resources: {requests: {cpu: 50m}}
+              volumeMounts:
+                - {name: java, subPath: opt, mountPath: /opt}
+                - {name: java, subPath: usr/lib, mountPath: /lib}
+                - {name: java, subPath: usr/lib64, mountPath: /lib64}
+          volumes: [{name: java, hostPath: {path: $PWD/java}}]
+        END
+        """
+            .formatted(name, main));
+  }
+
+  /** The machine outside runs Consul's server with ACLs, and the gateway of another datacenter. */
+  private void useTlsConsulAndLink() throws IOException {
+    Files.writeString(
+        folder.resolve("values.yaml"),
+        guide
+            .yaml("Use TLS, Consul or linked datacenters")
+            .replaceAll("[a-z.]+\\.example\\.com", "198.19.0.1"));
+    cluster.shell(
+        """
+        umask 077
+        cat /proc/sys/kernel/random/uuid >consul-token
+        '%s' agent -dev -datacenter paris -bind $OWN_ADDRESS -serf-wan-port -1 -client $OWN_ADDRESS -log-level warn \\
+          -hcl "acl {enabled = true, default_policy = \\"deny\\", tokens {initial_management = \\"$(<consul-token)\\"}}" >consul.log 2>&1 &
+        paceline tls --dir . paris berlin
+        paceline keygen --file berlin.json
+        paceline agent --node berlin-1 --dc berlin --bind $OWN_ADDRESS --key-file berlin.json --wan-export db \\
+          --wan-ca-file ca.pem --wan-cert-file berlin-gateway.pem --wan-key-file berlin-gateway.key >agent.log 2>&1 &
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=agent -keyout tls.key -out tls.crt \\
+          -addext subjectAltName=DNS:localhost,DNS:paceline-agent.paceline.svc
+        kubectl -n paceline create secret generic paceline-tls --from-file tls.key,tls.crt,ca.crt=tls.crt
+        kubectl -n paceline create secret generic paceline-extra --from-file consul-token,ca.pem,paris-gateway.pem,paris-gateway.key
+        %s -f values.yaml --wait
+        helm test paceline -n paceline
+        paceline register --name db --port 5432
+        """
+            .formatted(RealProgram.CONSUL.path(), UPGRADE));
+
+    awaitOutput(
+        """
+        token=$(kubectl -n paceline get secret paceline-token-application -o jsonpath='{.data.token}' | base64 -d)
+        agent=$(kubectl -n paceline get service paceline-agent -o jsonpath='{.spec.clusterIP}')
+        cluster on n1 curl -sS --cacert $PWD/tls.crt -H "X-Consul-Token: $token" --connect-to ::$agent: \\
+          -H "Authorization: Bearer $(<consul-token)" https://paceline-agent.paceline.svc:8500/v1/agent/members
+        """,
+        "\"n3\"");
+
+    String consul =
+        "curl -fsS -H \"X-Consul-Token: $(<consul-token)\" http://$OWN_ADDRESS:8500/v1/";
+    awaitOutput(consul + "health/service/web?passing", "(?s)(\"ID\": \"pod:default:web-.*){3}");
+    cluster.shell(
+        consul
+            + """
+            catalog/register -X PUT -d '{"Node": "old", "Address": "192.0.2.7", "Service": {"Service": "legacy"}}'
+            """);
+    awaitOutput(IN_POD + "nslookup -type=a legacy.service.consul.", "192.0.2.7");
+
+    awaitOutput(IN_POD + "nslookup -type=a db.service.berlin.consul.", "198.19.0.1");
+    awaitOutput("dig +short -p 8600 @127.0.0.1 web.service.paris.consul", "(?s)(10.244.*){3}");
+  }
+
+  private void upgradeWhileNodeIsDown() {
+    cluster.run("crash", "n2");
+    cluster.shell("kubectl wait node/n2 --for condition=Ready=Unknown --timeout 3m");
+    cluster.shell(
+        UPGRADE + " --set reconnectTimeout=5h,agent.updateStrategy.rollingUpdate.maxUnavailable=2");
+    awaitOutput("kubectl -n paceline get daemonset paceline", "paceline +3 +\\d +2 +2 ");
+  }
+
+  /** It takes another node, because the upgraded agents have never seen n2. */
+  private void deleteNode() {
+    cluster.shell("cluster crash n3; kubectl delete node n3");
+    String agent = "$(kubectl -n paceline get pods --field-selector spec.nodeName=n1 -o name)";
+    awaitOutput("kubectl -n paceline exec " + agent + " -- paceline members", "n3 .* left");
+  }
+
+  private void awaitOutput(String script, String pattern) {
+    patiently().untilAsserted(() -> assertThat(cluster.shell(script)).containsPattern(pattern));
+  }
+}
