@@ -97,15 +97,15 @@ public final class PacelineCommand implements Runnable {
 
   /** Runs a command line to its end and returns the exit status. */
   public static int run(List<String> words) {
+    if (words.indexOf("agent") == 0) {
+      Preloading.begin();
+    }
     // Building picocli's models of all subcommands would take longer than most of them run.
     List<Class<?>> named =
         COMMANDS.stream()
             .filter(command -> !describesOthers(command))
             .filter(command -> words.indexOf(name(command)) == 0)
             .toList();
-    if (named.contains(AgentCommand.class)) {
-      Preloading.begin();
-    }
     try {
       return commandLine(named.isEmpty() ? COMMANDS : named).execute(words.toArray(String[]::new));
     } finally {
@@ -124,7 +124,10 @@ public final class PacelineCommand implements Runnable {
 
   private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new PacelineCommand());
-    subcommands.forEach(commandLine::addSubcommand);
+    // A reference to a method of picocli would keep its class out of the launcher's archive.
+    for (Class<?> subcommand : subcommands) {
+      commandLine.addSubcommand(subcommand);
+    }
     for (CommandLine command : commandLine.getSubcommands().values()) {
       command.getCommandSpec().versionProvider(new Version()); // each has --version
     }
@@ -197,7 +200,7 @@ public final class PacelineCommand implements Runnable {
     }
     List<String> words = List.of(typed.replaceFirst("=.*", "").split("-", -1));
     return command.getCommandSpec().options().stream()
-        .map(OptionSpec::longestName)
+        .map(option -> option.longestName())
         .filter(name -> List.of(name.split("-", -1)).containsAll(words))
         .min(Comparator.comparingInt(String::length));
   }

@@ -5,7 +5,12 @@ import io.netty.channel.epoll.Epoll;
 import io.paceline.dns.config.DnsConfig;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /**
  * Initializes the libraries that an agent needs for its first answer on a second thread, while the
@@ -17,14 +22,19 @@ final class Preloading {
   private Preloading() {}
 
   static void begin() {
-    done =
-        CompletableFuture.runAsync(
-            Preloading::load, task -> new Thread(task, "paceline-preload").start());
+    Executor thread = task -> new Thread(task, "paceline-preload").start();
+    done = CompletableFuture.runAsync(Preloading::load, thread);
+    done.thenRunAsync(Preloading::loadRecordTypes, thread);
   }
 
   /** Waits for the thread. A library that failed to load fails again where it is used. */
   static void await() {
     done.exceptionally(failure -> null).join();
+  }
+
+  /** These are 140 classes. Only the first DNS query needs them, so the start does not wait. */
+  private static void loadRecordTypes() {
+    Record.newRecord(Name.root, Type.SRV, DClass.IN);
   }
 
   private static void load() {
