@@ -82,6 +82,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Not in dependencyManagement, which would override the version of Spring Boot's modules. -->
     <logback.version>1.6.8</logback.version>
+    <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -185,7 +186,7 @@
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
-        <version>4.7.7</version>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jfree</groupId>

@@ -133,6 +133,19 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <!-- Generates the commands' metadata for a native image. -->
+              <groupId>info.picocli</groupId>
+              <artifactId>picocli-codegen</artifactId>
+              <version>${picocli.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -170,7 +183,6 @@
                     <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
                     <!-- Unused classes for newer JVMs, and metadata for other tools. -->
                     <exclude>META-INF/versions/**</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/jandex.idx</exclude>
                     <!-- Lists the Kubernetes models, most of which are left out below. -->
@@ -179,6 +191,15 @@
                     <exclude>META-INF/services/*Resolver*</exclude>
                     <exclude>META-INF/services/sun.net.*</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.netty:*</artifact>
+                  <excludes>
+                    <!-- Unused protocols in the module for HTTP. -->
+                    <exclude>%regex[io/netty/handler/codec/(http/multipart|http/websocketx|rtsp|spdy)/.*]</exclude>
+                    <!-- These would initialize Netty while a native image is built, before Main has configured it and the log. -->
+                    <exclude>META-INF/native-image/**/native-image.properties</exclude>
                   </excludes>
                 </filter>
                 <filter>
@@ -265,6 +286,61 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Compiles paceline.jar to target/paceline with the GraalVM in GRAALVM_HOME. The *IT tests then start that file. -->
+      <id>native</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.graalvm.buildtools</groupId>
+            <artifactId>native-maven-plugin</artifactId>
+            <version>1.1.18</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>compile-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <imageName>paceline</imageName>
+              <mainClass>io.paceline.sidecar.Main</mainClass>
+              <classpath>
+                <param>${project.build.directory}/paceline.jar</param>
+              </classpath>
+              <!-- The jar has all the metadata. -->
+              <metadataRepository>
+                <enabled>false</enabled>
+              </metadataRepository>
+              <buildArgs>
+                <arg>--enable-url-protocols=http,https</arg>
+                <arg>--install-exit-handlers</arg>
+                <arg>--report-unsupported-elements-at-runtime</arg>
+                <arg>-march=compatibility</arg>
+                <!-- The same share as the launcher's. An idle agent would fill the default young generation of up to 256 MB. -->
+                <arg>-R:MaximumHeapSizePercent=60</arg>
+                <arg>-R:MaxNewSize=8m</arg>
+                <!-- Returning free heap to the system saves 7 MB. -->
+                <arg>-R:MaxHeapFree=1m</arg>
+              </buildArgs>
+              <environment>
+                <!-- The image keeps the builder's encoding for arguments, file names and output. -->
+                <LC_ALL>C.UTF-8</LC_ALL>
+              </environment>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <paceline.native>${project.build.directory}/paceline</paceline.native>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
       <id>tests</id>

@@ -20,7 +20,8 @@ public final class Unloading {
 
   /** Returns whether Paceline's classes could ever be unloaded. */
   public static boolean isPossible() {
-    return Unloading.class.getClassLoader() != ClassLoader.getSystemClassLoader();
+    return !NativeImage.IS_RUNNING
+        && Unloading.class.getClassLoader() != ClassLoader.getSystemClassLoader();
   }
 
   /**

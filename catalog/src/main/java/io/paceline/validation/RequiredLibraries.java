@@ -1,5 +1,6 @@
 package io.paceline.validation;
 
+import io.paceline.concurrent.NativeImage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -65,6 +66,9 @@ public final class RequiredLibraries {
    *     version than an earlier one of the group
    */
   public RequiredLibraries require(String group, String artifact, String className) {
+    if (NativeImage.IS_RUNNING) {
+      return this; // it has no class path, and finds by name only the classes in its metadata
+    }
     String version;
     try {
       Class<?> type = Class.forName(className, false, RequiredLibraries.class.getClassLoader());

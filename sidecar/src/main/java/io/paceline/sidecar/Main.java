@@ -1,5 +1,6 @@
 package io.paceline.sidecar;
 
+import io.paceline.concurrent.NativeImage;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.log.AgentLog;
 import java.io.File;
@@ -43,7 +44,7 @@ public final class Main {
     setIfAbsent("jna.platform.library.path", "");
     setIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     File installed = new File(System.getProperty("java.home"), "lib/libjnidispatch.so");
-    if (installed.exists()) { // by deploy/launcher/build
+    if (!NativeImage.IS_RUNNING && installed.exists()) { // by deploy/launcher/build
       setIfAbsent("jna.boot.library.path", installed.getParent());
       setIfAbsent("jna.nounpack", "true");
     }

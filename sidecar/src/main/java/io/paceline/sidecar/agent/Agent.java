@@ -6,6 +6,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
+import io.paceline.concurrent.NativeImage;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipNode;
@@ -228,7 +229,11 @@ public final class Agent implements AutoCloseable {
                     ::addTo)
             .routes(PageApi::addTo);
     if (options.get(AgentSettings.DIAGNOSTICS).isPresent()) {
-      api.routes(new DiagnosticsApi()::addTo);
+      if (NativeImage.IS_RUNNING) {
+        log.warn("ignored --diagnostics: it needs a JVM, and this is the native agent");
+      } else {
+        api.routes(new DiagnosticsApi()::addTo);
+      }
     }
     paceline
         .consul()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -51,7 +52,7 @@ final class Systemd {
         Channel channel =
             new Bootstrap()
                 .group(loop)
-                .channel(EpollDomainDatagramChannel.class)
+                .channelFactory((ChannelFactory<Channel>) EpollDomainDatagramChannel::new)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(new DomainSocketAddress(path))
                 .await()

@@ -84,6 +84,19 @@ class ArchitectureTest {
   }
 
   @Test
+  void native_images_get_metadata_for_the_json_types() throws IOException {
+    String file =
+        "src/main/resources/META-INF/native-image/io.paceline/%s/generated/reflect-config.json";
+    for (Map.Entry<String, String> entry : JsonReflection.MODULES.entrySet()) {
+      Path module = ROOT.resolve(entry.getKey());
+      GeneratedPage.assertFileIsCurrent(
+          module.resolve(file.formatted(module.getFileName())),
+          JsonReflection.of(
+              classes.stream().filter(type -> type.getName().matches(entry.getValue()))));
+    }
+  }
+
+  @Test
   void packages_have_no_cycle() {
     slices().assignedFrom(new EachPackage()).should().beFreeOfCycles().check(classes);
   }
