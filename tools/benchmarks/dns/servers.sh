@@ -162,20 +162,28 @@ CONF
 }
 
 start_paceline() {
-  start_agent "$1" "$root" "$jar" --dns-tls "127.0.0.1:$(($1 + 1))" --dns-tls-cert-file "$dir/tls.pem" --dns-tls-key-file "$dir/tls.key"
+  start_jar "$1" "$root" "$jar" --dns-tls "127.0.0.1:$(($1 + 1))" --dns-tls-cert-file "$dir/tls.pem" --dns-tls-key-file "$dir/tls.key"
 }
 
 start_baseline() {
-  start_agent "$1" "${BASELINE:?must name a built checkout}" "$BASELINE/sidecar/target/paceline.jar"
+  start_jar "$1" "${BASELINE:?must name a built checkout}" "$BASELINE/sidecar/target/paceline.jar"
 }
 
-# start_agent PORT CHECKOUT JAR OPTION…: an agent, and beside it the members that own the services and change them.
+start_native() {
+  [ -x "${jar%.jar}" ] && start_agent "$1" "${jar%.jar}" agent
+}
+
+# start_jar PORT CHECKOUT JAR OPTION…
+start_jar() {
+  # shellcheck disable=SC2086 # java_options are words
+  start_agent "$1" "$java" "@$2/deploy/launcher/jvm.options" $java_options -jar "$3" agent "${@:4}"
+}
+
+# start_agent PORT COMMAND…: an agent, and beside it the members that own the services and change them.
 # These are from this checkout, so that each agent gets the same load.
 start_agent() {
-  local http=127.0.0.1:$(($1 + 10)) gossip=127.0.0.1:$(($1 + 20)) checkout=$2 measured=$3
-  # shellcheck disable=SC2086 # java_options are words
-  "${server[@]}" "$java" "@$checkout/deploy/launcher/jvm.options" $java_options -jar "$measured" agent --node measured --bind $gossip --http $http \
-    --dns "127.0.0.1:$1" "${@:4}" >"$dir/log" 2>&1 &
+  local http=127.0.0.1:$(($1 + 10)) gossip=127.0.0.1:$(($1 + 20))
+  "${server[@]}" "${@:2}" --node measured --bind $gossip --http $http --dns "127.0.0.1:$1" >"$dir/log" 2>&1 &
   started=$!
   until curl -sf "http://$http/v1/agent/members" >"$dir/members"; do
     sleep 0.2

@@ -12,7 +12,6 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,16 +22,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Starts each system several times into a cluster with 100 services, and reads from /proc the idle
- * resource use of the last process. Run it by {@code tools/benchmarks/footprint/run}.
+ * Starts each system several times into a cluster with 100 services, and reads from /proc its idle
+ * resource use. Run it by {@code tools/benchmarks/footprint/run}.
  */
 @Command(name = "tools/benchmarks/footprint/run", sortOptions = false)
 public final class FootprintBenchmark implements Callable<Integer> {
   private static final int SERVICES = 100;
-  private static final int STARTS = 7;
-
-  /** Periods of rest, until a JVM has compiled what a quiet member does repeatedly. */
-  private static final int REST_PERIODS = 6;
 
   private static final String SEED = "127.71.0.1";
   private static final String CONSUL_SEED = "127.72.0.1";
@@ -46,6 +41,9 @@ public final class FootprintBenchmark implements Callable<Integer> {
   @Option(names = "--jar", required = true)
   private String jar = "";
 
+  @Option(names = "--native", description = "the native agent")
+  private Optional<String> nativeAgent = Optional.empty();
+
   @Option(names = "--consul", required = true)
   private String consul = "";
 
@@ -57,8 +55,14 @@ public final class FootprintBenchmark implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      description = "a period: the clusters settle for one, rest for six, and are measured for one")
+      description = "a period: memory is read one after a start, and idle CPU is measured for one")
   private long periodSeconds = 30;
+
+  @Option(names = "--starts", description = "of each system")
+  private int starts = 7;
+
+  @Option(names = "--rest", description = "periods in which a JVM compiles, before idle CPU counts")
+  private int restPeriods = 5;
 
   private final Path work =
       Files.createTempDirectory(Path.of("tools/benchmarks/target"), "footprint");
@@ -85,38 +89,33 @@ public final class FootprintBenchmark implements Callable<Integer> {
     startConsul();
     TimeUnit.SECONDS.sleep(periodSeconds);
     System.out.printf("%d members, %d services; load %s%n%n", members, SERVICES, load());
-    System.out.println("| | start to first answer, ms | resident MB | private MB | idle CPU % |");
-    System.out.println("|---|---|---|---|---|");
-    List<Process> idleProcesses = new ArrayList<>();
-    List<MeasuredProgram> systems = systems();
-    List<long[]> starts = new ArrayList<>();
-    for (MeasuredProgram system : systems) {
-      long[] nanos = new long[STARTS];
-      Process last = start(system, nanos, 0);
-      for (int i = 1; i < STARTS; i++) {
-        last.destroyForcibly().waitFor();
-        last = start(system, nanos, i);
+    List<Row> rows = systems().stream().map(Row::new).toList();
+    // In turns, so that background load affects all systems alike.
+    for (int round = 0; round < starts; round++) {
+      for (Row row : rows) {
+        row.restart();
+        TimeUnit.SECONDS.sleep(1); // its join would compete with the next start
       }
-      Arrays.sort(nanos);
-      starts.add(nanos);
-      idleProcesses.add(last);
+      TimeUnit.SECONDS.sleep(periodSeconds);
+      for (Row row : rows) {
+        row.readMemory();
+      }
     }
-    TimeUnit.SECONDS.sleep(REST_PERIODS * periodSeconds);
-    long[] before = idleProcesses.stream().mapToLong(FootprintBenchmark::processorNanos).toArray();
+    TimeUnit.SECONDS.sleep(restPeriods * periodSeconds);
+    long[] before = rows.stream().mapToLong(Row::processorNanos).toArray();
     TimeUnit.SECONDS.sleep(periodSeconds);
-    for (int i = 0; i < systems.size(); i++) {
-      Process process = idleProcesses.get(i);
-      double idle = (processorNanos(process) - before[i]) / 1e7 / periodSeconds;
-      System.out.printf(
-          Locale.ROOT,
-          "| %s | %d (%d to %d) | %.1f | %.1f | %.2f |%n",
-          systems.get(i).name(),
-          starts.get(i)[STARTS / 2] / 1_000_000,
-          starts.get(i)[0] / 1_000_000,
-          starts.get(i)[STARTS - 1] / 1_000_000,
-          kilobytes(process, "Rss:") / 1024.0,
-          kilobytes(process, "Anonymous:") / 1024.0,
-          idle);
+    long[] after = rows.stream().mapToLong(Row::processorNanos).toArray();
+    for (int round = 0; round < starts; round++) {
+      for (Row row : rows) {
+        row.listMembers();
+      }
+    }
+    System.out.println(
+        "| | start to first answer, ms | resident MB | private MB | members, ms | idle CPU % |");
+    System.out.println("|---|---|---|---|---|---|");
+    for (int i = 0; i < rows.size(); i++) {
+      double idle = (after[i] - before[i]) / 1e7 / periodSeconds;
+      System.out.printf(Locale.ROOT, "| %s | %.2f |%n", rows.get(i).cells(), idle);
     }
     System.out.printf("%nload at the end %s%n", load());
   }
@@ -126,19 +125,69 @@ public final class FootprintBenchmark implements Callable<Integer> {
     systems.add(paceline("Paceline's launcher", "127.71.1.1", List.of(launcher)));
     baseline.ifPresent(other -> systems.add(paceline("baseline", "127.71.1.4", List.of(other))));
     systems.add(paceline("java -jar", "127.71.1.2", List.of("java", "-jar", jar)));
-    systems.add(
-        new MeasuredProgram("Consul client", "127.72.1.1", true, consulAgent("127.72.1.1")));
-    systems.add(new MeasuredProgram("serf", "127.71.1.3", false, serfAgent("127.71.1.3")));
+    nativeAgent.ifPresent(file -> systems.add(paceline("native", "127.71.1.5", List.of(file))));
+    systems.add(consul("127.72.1.1"));
+    systems.add(serf("127.71.1.3"));
     return systems;
   }
 
-  private Process start(MeasuredProgram system, long[] nanos, int trial)
-      throws IOException, InterruptedException {
-    long began = System.nanoTime();
-    Process process = spawn(system.command());
-    system.awaitAnswer(process);
-    nanos[trial] = System.nanoTime() - began;
-    return process;
+  /** The measurements of one system. */
+  private final class Row {
+    private final MeasuredProgram system;
+    private final List<Double> startMillis = new ArrayList<>();
+    private final List<Double> residentMegabytes = new ArrayList<>();
+    private final List<Double> privateMegabytes = new ArrayList<>();
+    private final List<Double> commandMillis = new ArrayList<>();
+    private Optional<Process> process = Optional.empty();
+
+    Row(MeasuredProgram system) {
+      this.system = system;
+    }
+
+    void restart() throws IOException, InterruptedException {
+      if (process.isPresent()) {
+        process.get().destroyForcibly().waitFor();
+      }
+      long began = System.nanoTime();
+      process = Optional.of(spawn(system.command()));
+      system.awaitAnswer(process.get());
+      startMillis.add((System.nanoTime() - began) / 1e6);
+    }
+
+    void readMemory() throws IOException {
+      residentMegabytes.add(kilobytes(process.orElseThrow(), "Rss:") / 1024.0);
+      privateMegabytes.add(kilobytes(process.orElseThrow(), "Anonymous:") / 1024.0);
+    }
+
+    void listMembers() throws IOException, InterruptedException {
+      long began = System.nanoTime();
+      if (spawn(system.listMembers()).waitFor() != 0) {
+        throw new IOException(system.listMembers() + " failed");
+      }
+      commandMillis.add((System.nanoTime() - began) / 1e6);
+    }
+
+    long processorNanos() {
+      return process.orElseThrow().info().totalCpuDuration().orElseThrow().toNanos();
+    }
+
+    String cells() {
+      return String.join(
+          " | ",
+          system.name(),
+          spread("%.0f (%.0f to %.0f)", startMillis),
+          spread("%.1f (%.1f to %.1f)", residentMegabytes),
+          spread("%.1f (%.1f to %.1f)", privateMegabytes),
+          spread("%.0f (%.0f to %.0f)", commandMillis));
+    }
+  }
+
+  /** Formats the median, the minimum and the maximum. */
+  private static String spread(String format, List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    int count = sorted.size();
+    return String.format(
+        Locale.ROOT, format, sorted.get(count / 2), sorted.get(0), sorted.get(count - 1));
   }
 
   // ---- the two clusters ----
@@ -156,18 +205,18 @@ public final class FootprintBenchmark implements Callable<Integer> {
     command.addAll(List.of("--service-dir", services.toString()));
     seed.awaitAnswer(spawn(command));
     for (int i = 2; i < members; i++) {
-      spawn(serfAgent("127.71.0." + i));
+      spawn(serf("127.71.0." + i).command());
     }
   }
 
   private void startConsul() throws IOException, InterruptedException {
-    List<String> server = new ArrayList<>(consulAgent(CONSUL_SEED));
+    MeasuredProgram seed = consul(CONSUL_SEED);
+    List<String> server = new ArrayList<>(seed.command());
     server.addAll(List.of("-server", "-bootstrap-expect=1"));
-    new MeasuredProgram("server", CONSUL_SEED, true, server).awaitAnswer(spawn(server));
+    seed.awaitAnswer(spawn(server));
     for (int i = 2; i < members; i++) {
-      String ip = "127.72.0." + i;
-      List<String> client = consulAgent(ip);
-      new MeasuredProgram("client", ip, true, client).awaitAnswer(spawn(client));
+      MeasuredProgram client = consul("127.72.0." + i);
+      client.awaitAnswer(spawn(client.command()));
     }
   }
 
@@ -178,24 +227,31 @@ public final class FootprintBenchmark implements Callable<Integer> {
     if (!ip.equals(SEED)) {
       command.add("--join=" + SEED);
     }
-    return new MeasuredProgram(name, ip, true, command);
+    List<String> list = new ArrayList<>(program);
+    list.addAll(List.of("members", "--http-addr=" + ip));
+    return new MeasuredProgram(name, ip, true, command, list);
   }
 
-  private List<String> serfAgent(String ip) {
-    return List.of(
-        serf, "agent", "-node=" + ip, "-bind=" + ip, "-rpc-addr=" + ip + ":7373", "-join=" + SEED);
+  private MeasuredProgram serf(String ip) {
+    String rpc = "-rpc-addr=" + ip + ":7373";
+    List<String> command =
+        List.of(serf, "agent", "-node=" + ip, "-bind=" + ip, rpc, "-join=" + SEED);
+    return new MeasuredProgram("serf", ip, false, command, List.of(serf, "members", rpc));
   }
 
-  private List<String> consulAgent(String ip) {
-    return List.of(
-        consul,
-        "agent",
-        "-node=n" + ip.replace('.', '-'),
-        "-bind=" + ip,
-        "-client=" + ip,
-        "-data-dir=" + work.resolve("consul-" + ip),
-        "-retry-join=" + CONSUL_SEED,
-        "-hcl=connect{enabled=false}");
+  private MeasuredProgram consul(String ip) {
+    List<String> command =
+        List.of(
+            consul,
+            "agent",
+            "-node=n" + ip.replace('.', '-'),
+            "-bind=" + ip,
+            "-client=" + ip,
+            "-data-dir=" + work.resolve("consul-" + ip),
+            "-retry-join=" + CONSUL_SEED,
+            "-hcl=connect{enabled=false}");
+    List<String> list = List.of(consul, "members", "-http-addr=" + ip + ":8500");
+    return new MeasuredProgram("Consul client", ip, true, command, list);
   }
 
   private Process spawn(List<String> command) throws IOException {
@@ -215,10 +271,6 @@ public final class FootprintBenchmark implements Callable<Integer> {
         .sum();
   }
 
-  private static long processorNanos(Process process) {
-    return process.info().totalCpuDuration().orElseThrow().toNanos();
-  }
-
   private static String load() throws IOException {
     return Files.readString(Path.of("/proc/loadavg")).split(" ")[0];
   }
@@ -229,7 +281,8 @@ public final class FootprintBenchmark implements Callable<Integer> {
    * @param answersDns by UDP at port 8600; Serf does not, and is asked for a connection to its port
    *     7373 instead
    */
-  private record MeasuredProgram(String name, String ip, boolean answersDns, List<String> command) {
+  private record MeasuredProgram(
+      String name, String ip, boolean answersDns, List<String> command, List<String> listMembers) {
     /** {@code consul. SOA}, which needs no service. */
     private static final byte[] QUERY = {
       1, 2, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 6, 'c', 'o', 'n', 's', 'u', 'l', 0, 0, 6, 0, 1
