@@ -30,6 +30,30 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/extended ${{ matrix.part }}
 
+  # Not a part of .ci/extended, because .ci/install-peers has no source for GraalVM.
+  native:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install -y build-essential bzip2 git maven openjdk-17-jdk-headless procps zlib1g-dev
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: 21
+          set-java-home: false
+      - run: mvn -B install -DskipTests
+      - run: mvn -B verify -Pnative -pl sidecar -Dtest=none
+      - run: .ci/interop -Pnative -DskipNativeBuild -pl sidecar -Dtest=none
+
   # Not a part of .ci/extended, because its result depends on an online database.
   vulnerabilities:
     runs-on: ubuntu-latest

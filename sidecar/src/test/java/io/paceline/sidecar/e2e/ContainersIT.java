@@ -34,6 +34,7 @@ import org.xbill.DNS.Type;
 /** The Dockerfile that is shipped, built and run. */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
 @Interop
+@JvmOnly
 class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Path ROOT = Path.of("..");

@@ -96,7 +96,7 @@ final class HeapLimitsIT {
     keyring = Files.readString(key);
     agent =
         RunningAgent.start(
-            PacelineJar.byJava(PacelineJar.path(), "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
+            PacelineJar.programWith("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
             directory,
             "agent",
             "--key-file=" + key,

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The launcher's Java runtime has only selected modules. These tests use the rarely needed ones.
+ * The launcher's Java runtime has only selected modules, and the native agent has only the code
+ * that GraalVM found. These tests use the rarely needed parts.
  */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")
 @Interop
@@ -34,6 +35,10 @@ class LauncherIT {
 
   @BeforeAll
   static void build() {
+    if (PacelineJar.IS_NATIVE) {
+      launcher = PacelineJar.program();
+      return;
+    }
     RealProgram.STRIP.path();
     Path folder = directory.resolve("paceline");
     Path script = Path.of("..", "deploy", "launcher", "build").toAbsolutePath();
@@ -43,6 +48,14 @@ class LauncherIT {
     Result result = PacelineJar.finish(build);
     assertThat(result.exitCode()).as(result.err()).isZero();
     launcher = List.of(folder.resolve("bin").resolve("paceline").toString());
+  }
+
+  @Test
+  @JvmOnly
+  void archive_has_the_old_class_files_of_picocli() {
+    var command = new ProcessBuilder(launcher.get(0), "version");
+    command.environment().put("JDK_JAVA_OPTIONS", "-Xlog:class+load");
+    assertThat(PacelineJar.succeed(command)).contains("picocli.CommandLine source: shared objects");
   }
 
   @Test
@@ -132,6 +145,10 @@ class LauncherIT {
   @Test
   void shows_its_threads_its_heap_and_a_recording() throws IOException {
     try (RunningAgent agent = RunningAgent.start(launcher, directory, "b", "--diagnostics")) {
+      if (PacelineJar.IS_NATIVE) {
+        agent.awaitLog("ignored --diagnostics");
+        return;
+      }
       assertThat(debug(agent, "threads")).contains("\"paceline-http");
       assertThat(debug(agent, "heap")).contains("java.lang.String");
       assertThat(debug(agent, "jfr?seconds=1")).startsWith("FLR"); // the format's magic
@@ -140,6 +157,7 @@ class LauncherIT {
 
   /** The fallback to Netty is silent. Only the batched path opens a socket twice (ADR 13). */
   @Test
+  @JvmOnly
   void batches_dns_datagrams_without_a_temporary_directory() {
     var program = List.of("env", "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=/proc/none", launcher.get(0));
     try (RunningAgent agent = RunningAgent.start(program, directory, "native")) {
@@ -161,6 +179,7 @@ class LauncherIT {
   }
 
   @Test
+  @JvmOnly
   void debian_package_is_installed_upgraded_and_removed() throws IOException {
     try (InitSystem host = InitSystem.boot(directory, "debian")) {
       host.copy(debianPackage(), "/opt/paceline.deb");
@@ -196,6 +215,7 @@ class LauncherIT {
   }
 
   @Test
+  @JvmOnly
   void tarball_is_installed_upgraded_and_rolled_back_beside_a_running_agent() throws IOException {
     Result built =
         PacelineJar.finish(

@@ -7,7 +7,7 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -22,12 +22,11 @@ class MdnsIT {
       host.ip("address add 10.99.0.1/24 dev eth0");
       client.ip("address add 10.99.0.2/24 dev eth0");
       host.write("services/web.json", "{\"service\": {\"name\": \"web\", \"port\": 80}}");
-      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      String command =
-          "exec \"$0\" -XX:TieredStopAtLevel=1 -jar \"$1\" agent --node a --service-dir"
-              + " /run/services --consul 127.0.0.1:18500 --mdns 10.99.0.1 --mdns-publish web"
-              + " --mdns-browse _ipp._tcp";
-      ChildProcess agent = host.start("sh", "-c", command, java, PacelineJar.path().toString());
+      String words =
+          "agent --node a --service-dir /run/services --consul 127.0.0.1:18500"
+              + " --mdns 10.99.0.1 --mdns-publish web --mdns-browse _ipp._tcp";
+      List<String> command = PacelineJar.command(List.of(words.split(" "))).command();
+      ChildProcess agent = host.start(command.toArray(String[]::new));
 
       String dig = RealProgram.DIG.path().toString();
       Awaitility.await()

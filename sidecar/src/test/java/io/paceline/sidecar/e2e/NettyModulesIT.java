@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The agent's jar has the Netty modules that Paceline uses, and no others. */
+@JvmOnly
 class NettyModulesIT {
   private static final Pattern NETTY_CLASS = Pattern.compile("io/netty/[a-z0-9_/]+/[A-Z][\\w$]*");
 
@@ -30,7 +31,7 @@ class NettyModulesIT {
           "channel(/(embedded|epoll|group|internal|local|nio|oio|pool|socket.*|unix))?",
           "handler/(address|flow|flush|ipfilter|logging|pcap|ssl|ssl/util|stream|timeout|traffic)",
           "handler/codec(/(base64|bytes|json|serialization|string))?",
-          "handler/codec/(compression|http|http/.*|http2|rtsp|spdy)"); // what HTTP brings
+          "handler/codec/(compression|http|http/.*|http2)"); // what HTTP brings
 
   private static final Set<String> files = new TreeSet<>();
   private static final Set<String> referencedClasses = new TreeSet<>();

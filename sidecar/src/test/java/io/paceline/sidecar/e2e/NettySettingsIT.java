@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The agent overrides some of Netty's settings, and an operator may set them back. */
+@JvmOnly
 class NettySettingsIT {
   @TempDir Path directory;
 

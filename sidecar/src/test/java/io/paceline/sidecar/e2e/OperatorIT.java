@@ -259,6 +259,7 @@ class OperatorIT {
 
   @Test
   @Promise("T10")
+  @JvmOnly
   void diagnostics_are_given_only_where_they_are_switched_on() throws Exception {
     assertThat(get(a, "/debug/threads").body()).contains("\"paceline-http");
     assertThat(get(a, "/debug/heap").body()).contains("java.lang.String");

@@ -15,6 +15,12 @@ final class PacelineJar {
   /** The Java that runs the tests. */
   static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
+  /** Maven's profile {@code native} sets this property to the path of the native agent. */
+  static final String NATIVE_PROPERTY = "paceline.native";
+
+  /** Whether the tests start the native agent in place of the jar. */
+  static final boolean IS_NATIVE = System.getProperty(NATIVE_PROPERTY) != null;
+
   /** Building the launcher takes minutes if other tests share the processors. */
   private static final long COMMAND_SECONDS_MAX = 600;
 
@@ -52,7 +58,14 @@ final class PacelineJar {
    * The command that starts the packaged jar. Tests run it hundreds of times, so it must be quick.
    */
   static List<String> program() {
-    return byJava(path(), ClassArchive.OPTION);
+    return IS_NATIVE
+        ? List.of(System.getProperty(NATIVE_PROPERTY))
+        : byJava(path(), ClassArchive.OPTION);
+  }
+
+  /** The same with options that both a JVM and a native image accept. */
+  static List<String> programWith(String... options) {
+    return IS_NATIVE ? command(List.of(options)).command() : byJava(path(), options);
   }
 
   /** The command that starts a jar in a short-lived JVM. */

@@ -129,7 +129,8 @@ final class RunningAgent implements AutoCloseable {
    * Runs a command against this agent. It runs in this JVM, which is much faster than a new one.
    */
   Result cli(String... words) {
-    return InProcessCommand.run(withAddress(words));
+    List<String> command = withAddress(words);
+    return PacelineJar.IS_NATIVE ? PacelineJar.run(command) : InProcessCommand.run(command);
   }
 
   /** Runs a command against this agent, with the packaged jar in a new process. */

@@ -20,13 +20,17 @@ class SystemdIT {
   /** A script takes the place of the launcher, which takes a while to build. */
   private InitSystem bootWithUnit() throws IOException {
     InitSystem system = InitSystem.boot(directory, "unit");
-    system.copy(PacelineJar.path(), "/opt/paceline/lib/paceline.jar");
     system.copy(
         Path.of("../deploy/systemd/paceline.service"), "/etc/systemd/system/paceline.service");
-    system.write(
-        "/opt/paceline/bin/paceline",
-        "#!/bin/sh\nexec '%s' -jar /opt/paceline/lib/paceline.jar \"$@\"\n"
-            .formatted(PacelineJar.JAVA));
+    if (PacelineJar.IS_NATIVE) {
+      system.copy(Path.of(PacelineJar.program().get(0)), "/opt/paceline/bin/paceline");
+    } else {
+      system.copy(PacelineJar.path(), "/opt/paceline/lib/paceline.jar");
+      system.write(
+          "/opt/paceline/bin/paceline",
+          "#!/bin/sh\nexec '%s' -jar /opt/paceline/lib/paceline.jar \"$@\"\n"
+              .formatted(PacelineJar.JAVA));
+    }
     system.sh("chmod -R 755 /opt/paceline; useradd --system --user-group paceline");
     return system;
   }
