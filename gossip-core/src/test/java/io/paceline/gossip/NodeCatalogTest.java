@@ -245,6 +245,22 @@ final class NodeCatalogTest {
   }
 
   @Test
+  void load_waits_for_the_cluster_if_the_only_known_instance_is_critical() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String seed = "127.0.0.1:" + silent.getLocalPort();
+      GossipNode node =
+          GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build());
+      nodes.add(node);
+      node.registry().register(web()).join();
+      assertThat(node.catalog().load("web")).isDone();
+
+      HealthCheck notReady = HealthCheck.ttl(Duration.ofHours(1)).id("ready").build();
+      node.registry().register(web(), List.of(notReady)).join();
+      await().until(() -> !node.catalog().load("web").isDone());
+    }
+  }
+
+  @Test
   void a_stopped_node_rejects_lookups_and_its_last_snapshot_denies_nothing() throws IOException {
     GossipNode node = start("a", Optional.empty());
     node.abort();

@@ -47,7 +47,7 @@ class ApplicationLifecycleTest {
     @Bean
     ApplicationRunner warmUp(DiscoveryClient discovery, PacelineLifecycle lifecycle) {
       return arguments -> {
-        lifecycle.firstCatalog().get(); // until then, the service is unknown
+        lifecycle.firstCatalog().get(); // a lookup itself waits for only a second
         offeredDuringStartUp.set(isOffered(discovery));
       };
     }

@@ -1,6 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Cause;
@@ -49,10 +50,13 @@ public final class GossipSource implements CatalogSource {
     return published.subscribe(listener);
   }
 
+  /** A critical instance is no answer. It is often the member's own, which is still starting. */
   @Override
   public boolean request(String service) {
     CatalogSnapshot snapshot = snapshot();
-    return Cause.LOADING.explains(snapshot.freshness()) && snapshot.service(service).isEmpty();
+    return Cause.LOADING.explains(snapshot.freshness())
+        && snapshot.service(service).entries().stream()
+            .allMatch(entry -> entry.instance().health() == HealthStatus.CRITICAL);
   }
 
   @Override
