@@ -60,8 +60,8 @@ final class CatalogReader {
   }
 
   /**
-   * No name is removed while the catalog is unknown. It never fails, because Spring's health
-   * indicator and gateways call it while the application starts.
+   * Only a current catalog removes a name. It never fails, because Spring's health indicator and
+   * gateways call it while the application starts.
    */
   synchronized List<String> services() {
     CatalogSnapshot snapshot = catalog.snapshot();
@@ -74,7 +74,7 @@ final class CatalogReader {
             .flatMap(one -> one.services().stream())
             .map(ServiceView::service)
             .filter(name -> !name.equals(MEMBERS));
-    if (!snapshot.freshness().isUnknown()) {
+    if (snapshot.freshness().isCurrent()) {
       lastServices = shown.distinct().toList();
       return lastServices;
     }

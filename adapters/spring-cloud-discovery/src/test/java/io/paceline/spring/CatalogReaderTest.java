@@ -70,6 +70,11 @@ class CatalogReaderTest {
         .isInstanceOf(ServiceUnknownException.class)
         .hasMessageContaining("all peers are lost");
 
+    builder.freshness(Cause.UNAVAILABLE.stale(0, "the agent is stopping"));
+    catalog.publish(builder.snapshot());
+    assertThat(client.getInstances("web")).hasSize(1);
+    assertThat(client.getServices()).containsExactly("web");
+
     builder.freshness(Freshness.CURRENT);
     catalog.publish(builder.snapshot());
     assertThat(client.getInstances("web")).isEmpty();

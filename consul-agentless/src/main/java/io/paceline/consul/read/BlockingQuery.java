@@ -1,6 +1,7 @@
 package io.paceline.consul.read;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
@@ -19,6 +20,7 @@ import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +57,10 @@ import org.jspecify.annotations.Nullable;
  *       sends the old result, so the query starts over at 0.
  * </ol>
  *
- * <p>An agent has no log to lag behind or to lose, so none of its results needs a confirmation. It
- * allows 20 requests a second, because a drain waits until the query is back.
+ * <p>An agent has no log to lag behind, so none of its results needs a confirmation. But one that
+ * responds again after a failure may have restarted without its leases and peers. For a short time,
+ * a response that has lost a whole service therefore counts as a further failure. An agent allows
+ * 20 requests a second, because a drain waits until the query is back.
  */
 final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
@@ -70,6 +74,9 @@ final class BlockingQuery {
    * gone at the next renewal of its session, within 11 s.
    */
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
+
+  /** An application retries its lease within 2 s, and a member dials its seed about every 5 s. */
+  private static final long AGENT_REFILL_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ServerKind kind;
   private final List<String> path;
@@ -100,6 +107,8 @@ final class BlockingQuery {
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
+  private OptionalLong agentBackAt =
+      OptionalLong.empty(); // present while its responses are doubted
 
   /** Creates a query that asks for the current wait before each blocking request. */
   BlockingQuery(
@@ -201,13 +210,16 @@ final class BlockingQuery {
    *
    * @return true if its entries are now the result, or false if the leader has to confirm them
    *     first
-   * @throws ConsulException if ACLs filtered out all results
+   * @throws ConsulException if ACLs filtered out all results, or if an agent may lack some
    */
   boolean onResponse(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
           Kind.DENIED, "the token may not read the services or nodes of " + this);
+    }
+    if (kind == ServerKind.AGENT) {
+      requireRefilled(nowNanos, found);
     }
     boolean confirmed = needsConfirmation;
     ReadConsistency mode = mode();
@@ -246,6 +258,22 @@ final class BlockingQuery {
     entries = found;
     entriesIndex = foundIndex;
     return true;
+  }
+
+  private void requireRefilled(long nowNanos, List<ServiceEntry> found) throws ConsulException {
+    boolean isBack = isFailing() && contact != null && contact.server().equals(server);
+    if (isBack && !servicesOf(found).containsAll(servicesOf(requireNonNull(entries)))) {
+      agentBackAt = OptionalLong.of(agentBackAt.orElse(nowNanos));
+      if (nowNanos - agentBackAt.getAsLong() < AGENT_REFILL_NANOS) {
+        throw new ConsulException(
+            Kind.SERVER_ERROR, "the agent may have lost services in a restart");
+      }
+    }
+    agentBackAt = OptionalLong.empty();
+  }
+
+  private static Set<String> servicesOf(List<ServiceEntry> entries) {
+    return entries.stream().map(entry -> entry.instance().service()).collect(toSet());
   }
 
   private boolean isInterrupted(long nowNanos, long foundIndex) {

@@ -42,8 +42,12 @@ final class BlockingQueryTest {
   private final BlockingQuery web = followed(ReadConsistency.STALE);
 
   private BlockingQuery followed(ReadConsistency consistency) {
+    return followed(ServerKind.CONSUL, consistency);
+  }
+
+  private BlockingQuery followed(ServerKind kind, ReadConsistency consistency) {
     return new BlockingQuery(
-        ServerKind.CONSUL,
+        kind,
         List.of("health", "service", "web"),
         ConsulCatalogConfig.builder().consistency(consistency).build(),
         ConsulConfig.of("a"),
@@ -419,5 +423,46 @@ final class BlockingQueryTest {
     assertThat(at.next(OptionalLong.of(0))).isEqualTo(ConsulIndex.START);
     assertThat(at.next(OptionalLong.empty())).isEqualTo(ConsulIndex.START);
     assertThat(ConsulIndex.START.next(OptionalLong.of(0))).isEqualTo(new ConsulIndex(1));
+  }
+
+  @Test
+  void agent_that_is_back_without_a_service_is_believed_only_after_ten_seconds() {
+    BlockingQuery query = followed(ServerKind.AGENT, ReadConsistency.STALE);
+    for (int restart = 0; restart < 2; restart++) {
+      assertThat(isAccepted(query, A, ONE)).isTrue();
+      query.onFailure(broken());
+      clock.advance(Duration.ofMinutes(1));
+
+      assertThat(isAccepted(query, A, List.of())).isFalse();
+      clock.advance(Duration.ofSeconds(9));
+      assertThat(isAccepted(query, A, List.of())).isFalse();
+      assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+      clock.advance(Duration.ofSeconds(1));
+      assertThat(isAccepted(query, A, List.of())).isTrue();
+    }
+  }
+
+  @Test
+  void any_other_response_of_an_agent_is_believed_at_once() {
+    BlockingQuery query = followed(ServerKind.AGENT, ReadConsistency.STALE);
+    isAccepted(query, A, ONE);
+    assertThat(isAccepted(query, A, List.of())).as("without a failure").isTrue();
+
+    isAccepted(query, A, ONE);
+    query.onFailure(broken());
+    assertThat(isAccepted(query, A, List.of(entry("web-2")))).as("with the service").isTrue();
+
+    query.onFailure(broken());
+    assertThat(isAccepted(query, B, List.of())).as("of another agent").isTrue();
+  }
+
+  private boolean isAccepted(BlockingQuery query, ConsulAddress agent, List<ServiceEntry> found) {
+    query.next(agent, clock.getAsLong());
+    try {
+      return query.onResponse(clock.getAsLong(), index(1), found);
+    } catch (ConsulException e) {
+      query.onFailure(e);
+      return false;
+    }
   }
 }
