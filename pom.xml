@@ -47,6 +47,7 @@
     <module>adapters/quarkus-stork</module>
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
+    <module>adapters/spring-cloud-discovery/shaded</module>
     <module>testkit</module>
     <module>testkit/spring</module>
     <module>tools/test-support</module>

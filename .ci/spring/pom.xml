@@ -77,12 +77,17 @@
       </dependencies>
     </profile>
     <profile>
-      <id>parts</id>
+      <id>shaded</id>
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>consul-agentless</artifactId>
+          <artifactId>spring-cloud-discovery-shaded</artifactId>
         </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>dns</id>
+      <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
           <artifactId>dnssd-bridge</artifactId>

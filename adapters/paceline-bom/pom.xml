@@ -125,6 +125,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>spring-cloud-discovery-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -35,11 +35,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery</artifactId>
-        </dependency>
-        <dependency>
-          <groupId>io.paceline</groupId>
-          <artifactId>consul-agentless</artifactId>
+          <artifactId>spring-cloud-discovery-shaded</artifactId>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>

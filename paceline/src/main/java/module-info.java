@@ -10,7 +10,6 @@ module io.paceline {
   requires io.paceline.consul.json;
   requires io.paceline.probes;
   requires io.paceline.tls;
-  requires com.google.gson;
   requires org.slf4j;
 
   exports io.paceline;

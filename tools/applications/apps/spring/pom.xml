@@ -78,7 +78,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>consul-agentless</artifactId>
+          <artifactId>spring-cloud-discovery-shaded</artifactId>
           <version>${paceline.version}</version>
         </dependency>
       </dependencies>

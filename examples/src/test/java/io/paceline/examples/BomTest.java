@@ -67,7 +67,9 @@ class BomTest {
     for (Document pom : published()) {
       exclusions.addAll(values(pom, excluded));
     }
-    assertThat(exclusions).containsExactly("gson", "caffeine", "dnsjava", "jmdns");
+    assertThat(exclusions)
+        .containsOnly(
+            "gson", "caffeine", "dnsjava", "jmdns", "paceline", "consul-agentless", "consul-json");
   }
 
   /** All but the BOM itself. */

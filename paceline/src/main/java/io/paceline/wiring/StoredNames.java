@@ -1,13 +1,12 @@
 package io.paceline.wiring;
 
-import com.google.gson.Gson;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +33,7 @@ public final class StoredNames implements ServiceNameStore {
     }
     try {
       String text = Files.readString(file, StandardCharsets.UTF_8);
-      return Optional.of(
-          new LinkedHashSet<>(Arrays.asList(new Gson().fromJson(text, String[].class))));
+      return Optional.of(new LinkedHashSet<>(ConsulJson.readStrings(text)));
     } catch (IOException | RuntimeException e) {
       log.warn("could not read {}; continuing without it: {}", file, e.toString());
       return Optional.empty();
@@ -45,7 +43,7 @@ public final class StoredNames implements ServiceNameStore {
   @Override
   public void write(Set<String> names) {
     try {
-      new AtomicFile(file).write(new Gson().toJson(names).getBytes(StandardCharsets.UTF_8));
+      new AtomicFile(file).write(ConsulJson.write(names).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
     }

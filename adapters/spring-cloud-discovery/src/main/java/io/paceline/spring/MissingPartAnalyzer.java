@@ -8,21 +8,23 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.annotation.Order;
 
 /**
- * Names the artifact to add if the application uses a part of Paceline whose libraries this adapter
- * leaves out (ADR 106).
+ * Names the artifact to depend on if the application uses a part of Paceline whose libraries this
+ * adapter leaves out (ADR 106).
  */
 @Order(0) // before the general advice for a StartupException
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {
-  private record Part(String purpose, String artifact, List<String> packages) {}
+  private record Part(String purpose, String remedy, List<String> packages) {}
 
   private static final List<Part> PARTS =
       List.of(
           new Part(
               "Consul or an agent",
-              "consul-agentless",
+              "Replace the dependency spring-cloud-discovery with spring-cloud-discovery-shaded.",
               List.of("com.google.gson.", "com.github.benmanes.caffeine.")),
           new Part(
-              "DNS or multicast DNS", "dnssd-bridge", List.of("org.xbill.DNS.", "javax.jmdns.")));
+              "DNS or multicast DNS",
+              "Add the dependency io.paceline:dnssd-bridge.",
+              List.of("org.xbill.DNS.", "javax.jmdns.")));
 
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable failure, ClassNotFoundException cause) {
@@ -36,7 +38,7 @@ final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundExc
         return new FailureAnalysis(
             "Paceline is configured to use %s, but the class %s is missing."
                 .formatted(part.purpose(), missing),
-            "Add the dependency io.paceline:%s.".formatted(part.artifact()),
+            part.remedy(),
             cause);
       }
     }

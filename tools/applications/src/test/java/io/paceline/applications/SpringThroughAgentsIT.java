@@ -36,8 +36,8 @@ class SpringThroughAgentsIT {
       "paceline.agent=" + agents.get(0).url() + "," + agents.get(1).url(),
       "paceline.agent.token-file=" + token
     };
-    SampleProcess caller = launcher.spring("agent,paceline", "orders", Ports.free(), properties);
-    SampleProcess other = launcher.spring("agent,paceline", "orders", Ports.free(), properties);
+    SampleProcess caller = launcher.spring("agent", "orders", Ports.free(), properties);
+    SampleProcess other = launcher.spring("agent", "orders", Ports.free(), properties);
     caller.awaitInstances("orders", caller, other);
 
     try (SteadyCalls calls = new SteadyCalls(caller, "orders")) {

@@ -81,6 +81,15 @@ public final class ConsulJson {
   }
 
   /**
+   * Reads an array of strings.
+   *
+   * @throws RuntimeException if the text is anything else
+   */
+  public static List<String> readStrings(String json) {
+    return List.of(COMPACT.fromJson(json, String[].class));
+  }
+
+  /**
    * Reads the body of a client's request. The caller has already limited its size.
    *
    * @throws UnsupportedFieldException if it sets a field that is {@link Unsupported}
