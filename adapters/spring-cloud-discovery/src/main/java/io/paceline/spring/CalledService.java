@@ -10,11 +10,13 @@ import io.paceline.catalog.selection.ServiceHosts;
 import io.paceline.validation.Names;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.HintRequestContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
@@ -101,6 +103,13 @@ final class CalledService {
         : routing.and(Routing.prefer(hasHint));
   }
 
+  /** The result of a choice that found an instance. */
+  Mono<Response<ServiceInstance>> found(@Nullable Request<?> request, ChosenInstance chosen) {
+    attributesInServletGateway(request)
+        .ifPresent(it -> it.put(ServletGatewayAttempts.CHOSEN, chosen));
+    return Mono.just(new DefaultResponse(chosen));
+  }
+
   /**
    * The result of a choice that found no instance. An HTTP call fails with the reason, which
    * Spring's empty response would lose. Code that only asks for an instance gets that empty
@@ -108,21 +117,23 @@ final class CalledService {
    */
   Mono<Response<ServiceInstance>> noInstance(
       @Nullable Request<?> request, NoInstanceException reason) {
-    if (request == null
-        || !(request.getContext() instanceof RequestDataContext http)
-        || isOfServletGateway(http)) {
+    if (request == null || !(request.getContext() instanceof RequestDataContext)) {
       return Mono.just(new EmptyResponse());
     }
     reportDiscarded(request);
-    return UnsentCallException.signal(reason);
+    return attributesInServletGateway(request).isPresent()
+        ? ServletGatewayAttempts.unavailable(host, reason)
+        : UnsentCallException.signal(reason);
   }
 
-  /** That gateway has no filter of ours, and makes its status from the empty response. */
-  private static boolean isOfServletGateway(RequestDataContext http) {
-    RequestData data = http.getClientRequest();
-    return data != null
-        && data.getAttributes().keySet().stream()
-            .anyMatch(key -> key.startsWith("GatewayServerMvc."));
+  private static Optional<Map<String, Object>> attributesInServletGateway(
+      @Nullable Request<?> request) {
+    if (request == null || !(request.getContext() instanceof RequestDataContext http)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(http.getClientRequest())
+        .map(RequestData::getAttributes)
+        .filter(it -> it.keySet().stream().anyMatch(key -> key.startsWith("GatewayServerMvc.")));
   }
 
   /** Spring's clients do this after an empty response, and Spring's meters count it. */

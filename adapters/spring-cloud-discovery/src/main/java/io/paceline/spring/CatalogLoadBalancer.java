@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
@@ -57,23 +56,24 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     return Mono.defer(
         () -> {
           Routing routing = service.routing(request, source.get().chooser);
-          return fromCatalog(routing).orElseGet(() -> afterLoading(request, routing));
+          return fromCatalog(request, routing).orElseGet(() -> afterLoading(request, routing));
         });
   }
 
-  private Optional<Mono<Response<ServiceInstance>>> fromCatalog(Routing routing) {
+  private Optional<Mono<Response<ServiceInstance>>> fromCatalog(
+      Request<?> request, Routing routing) {
     Source now = source.get();
     return now.chooser
         .choose(routing)
-        .map(
-            chosen ->
-                Mono.just(new DefaultResponse(new ChosenInstance(chosen, now.catalog, service))));
+        .map(chosen -> service.found(request, new ChosenInstance(chosen, now.catalog, service)));
   }
 
   private Mono<Response<ServiceInstance>> afterLoading(Request<?> request, Routing routing) {
     CompletableFuture<Void> loaded = source.get().catalog.load(service.name());
     return Mono.fromFuture(loaded, /* suppressCancel= */ true)
-        .then(Mono.defer(() -> fromCatalog(routing).orElseGet(() -> fromOthers(request, routing))));
+        .then(
+            Mono.defer(
+                () -> fromCatalog(request, routing).orElseGet(() -> fromOthers(request, routing))));
   }
 
   /** The fallback reads the catalog too, and would return the instances that a filter excludes. */

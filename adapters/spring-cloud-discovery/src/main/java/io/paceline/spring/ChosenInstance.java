@@ -44,6 +44,13 @@ final class ChosenInstance extends DefaultServiceInstance {
     return service.tlsName(url);
   }
 
+  /** In a gateway, a filter after the load balancer's may have sent the call elsewhere. */
+  boolean isTargetOf(URI url) {
+    return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
+        && getHost().equals(url.getHost())
+        && getPort() == url.getPort();
+  }
+
   /** The instance of the first attempt or of a retry. */
   ServiceInstance target(CallAttempt attempt) {
     return attempt.entry().equals(chosen.entry())

@@ -59,7 +59,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     if (choice == null
         || !(choice.getServer() instanceof ChosenInstance chosen)
         || ServerWebExchangeUtils.isAlreadyRouted(exchange)
-        || !isHttpTo(chosen, url)) {
+        || !chosen.isTargetOf(url)) {
       return super.filter(exchange, chain);
     }
     Upload upload = new Upload(exchange.getRequest());
@@ -82,13 +82,6 @@ final class GatewayAttempts extends NettyRoutingFilter {
   protected HttpClient getHttpClient(Route route, ServerWebExchange exchange) {
     HttpClient client = super.getHttpClient(route, exchange);
     return exchange instanceof AttemptExchange attempt ? attempt.configure(client) : client;
-  }
-
-  /** A filter after the load balancer's may have sent the call elsewhere. */
-  private static boolean isHttpTo(ServiceInstance instance, URI url) {
-    return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
-        && instance.getHost().equals(url.getHost())
-        && instance.getPort() == url.getPort();
   }
 
   /** As in Spring's filter, the instance decides the scheme unless the route names one. */

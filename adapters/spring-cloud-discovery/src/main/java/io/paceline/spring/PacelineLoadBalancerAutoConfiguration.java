@@ -24,6 +24,8 @@ import org.springframework.cloud.gateway.config.HttpClientProperties;
 import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.cloud.gateway.filter.NettyRoutingFilter;
 import org.springframework.cloud.gateway.filter.headers.HttpHeadersFilter;
+import org.springframework.cloud.gateway.server.mvc.config.GatewayMvcProperties;
+import org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
@@ -138,6 +140,24 @@ public class PacelineLoadBalancerAutoConfiguration {
         ObjectProvider<GatewayLoadBalancerProperties> properties) {
       return new GatewayAttempts.NoInstanceFilter(
           properties.getIfAvailable(GatewayLoadBalancerProperties::new));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange")
+  static class ForServletGateway {
+    /** A post-processor, so that the gateway keeps the client that Spring has built for it. */
+    @Bean
+    static BeanPostProcessor pacelineProxyExchangeReplacer(ConfigurableListableBeanFactory beans) {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+          return bean instanceof RestClientProxyExchange springs
+                  && SpringDefaults.include(beans, name)
+              ? ServletGatewayAttempts.inPlaceOf(springs, beans.getBean(GatewayMvcProperties.class))
+              : bean;
+        }
+      };
     }
   }
 

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.StreamingHttpOutputMessage.Body;
 import org.springframework.http.client.BufferingClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
@@ -45,8 +47,7 @@ final class RestTransport implements ClientHttpRequestExecution {
   private final ChosenInstance chosen;
   private final CallAttempt attempt;
 
-  private RestTransport(
-      ClientHttpRequestFactory factory, ChosenInstance chosen, CallAttempt attempt) {
+  RestTransport(ClientHttpRequestFactory factory, ChosenInstance chosen, CallAttempt attempt) {
     this.factory = factory;
     this.chosen = chosen;
     this.attempt = attempt;
@@ -104,22 +105,38 @@ final class RestTransport implements ClientHttpRequestExecution {
 
   @Override
   public ClientHttpResponse execute(HttpRequest request, byte[] body) throws IOException {
-    ClientHttpRequest sent = factory.createRequest(request.getURI(), request.getMethod());
-    request.getHeaders().forEach((name, values) -> sent.getHeaders().addAll(name, values));
-    sent.getAttributes().putAll(request.getAttributes());
-    boolean isBodyWatched = false;
-    if (body.length > 0) {
-      if (sent.getHeaders().getContentLength() >= 0) {
-        sent.getHeaders().setContentLength(body.length); // an interceptor may have replaced it
-      }
-      if (sent instanceof StreamingHttpOutputMessage streaming) {
-        streaming.setBody(new MarkingBody(body));
-        isBodyWatched = true;
-      } else {
-        sent.getBody().write(body);
-      }
+    ClientHttpRequest sent = copy(request, request.getURI());
+    if (body.length == 0) {
+      return send(sent, null);
     }
-    ClientHttpRequest transport = withoutBuffering(sent);
+    if (sent.getHeaders().getContentLength() >= 0) {
+      sent.getHeaders().setContentLength(body.length); // an interceptor may have replaced it
+    }
+    return send(sent, new BufferedBody(body));
+  }
+
+  /** Sends a request to the given URL in place of its own, with a body that may be a stream. */
+  ClientHttpResponse execute(HttpRequest request, URI url, @Nullable Body body) throws IOException {
+    return send(copy(request, url), body);
+  }
+
+  private ClientHttpRequest copy(HttpRequest request, URI url) throws IOException {
+    ClientHttpRequest copy = factory.createRequest(url, request.getMethod());
+    request.getHeaders().forEach((name, values) -> copy.getHeaders().addAll(name, values));
+    copy.getAttributes().putAll(request.getAttributes());
+    return copy;
+  }
+
+  private ClientHttpResponse send(ClientHttpRequest request, @Nullable Body body)
+      throws IOException {
+    boolean isBodyWatched = false;
+    if (body != null && request instanceof StreamingHttpOutputMessage streaming) {
+      streaming.setBody(new MarkingBody(body));
+      isBodyWatched = true;
+    } else if (body != null) { // this uses up a stream, which rules out a retry
+      (body.repeatable() ? body : new MarkingBody(body)).writeTo(request.getBody());
+    }
+    ClientHttpRequest transport = withoutBuffering(request);
     Optional<TlsName> tlsName = chosen.tlsName(request.getURI());
     String host = tlsName.map(TlsName::name).orElse(request.getURI().getHost());
     if (!replace(transport, HttpClient.class, jdk -> new AttemptHttpClient(jdk, attempt, host))) {
@@ -134,7 +151,7 @@ final class RestTransport implements ClientHttpRequestExecution {
       }
       HttpAttempts.handOver(attempt, request.getMethod().name(), isBodyWatched);
     }
-    return sent.execute();
+    return request.execute();
   }
 
   /**
@@ -172,11 +189,11 @@ final class RestTransport implements ClientHttpRequestExecution {
   }
 
   /** A transport reads a body only after it has connected, and before it follows a redirect. */
-  private final class MarkingBody implements StreamingHttpOutputMessage.Body {
-    private final byte[] bytes;
+  private final class MarkingBody implements Body {
+    private final Body body;
 
-    MarkingBody(byte[] bytes) {
-      this.bytes = bytes;
+    MarkingBody(Body body) {
+      this.body = body;
     }
 
     @Override
@@ -184,6 +201,25 @@ final class RestTransport implements ClientHttpRequestExecution {
       if (!attempt.markSent()) {
         throw new IOException("the attempt was given up");
       }
+      body.writeTo(out);
+    }
+
+    @Override
+    public boolean repeatable() {
+      return body.repeatable();
+    }
+  }
+
+  /** A body that is in memory, so that each attempt can write it. */
+  static final class BufferedBody implements Body {
+    private final byte[] bytes;
+
+    BufferedBody(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
       out.write(bytes);
     }
 

@@ -7,12 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,14 +30,9 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 /** Spring Cloud Gateway keeps the contract for the calls that it forwards. */
-class GatewayContractTest extends SpringContract {
-  private static final String ROUTE_HEADER = "X-Route";
-  private static final HttpClient USER =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
+class GatewayContractTest extends ForwardingContract {
   // By the ID of the route.
   private static final Map<String, Route> routes = new ConcurrentHashMap<>();
-  private static final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
   private static ConfigurableApplicationContext gateway;
   private static DisposableServer server;
@@ -104,21 +93,9 @@ class GatewayContractTest extends SpringContract {
     return send(request, route(scheme + request.host(), request.timeout()));
   }
 
-  private Future<String> send(Request request, String route) {
-    HttpRequest.Builder post =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + request.path()))
-            .header(ROUTE_HEADER, route)
-            .POST(BodyPublishers.ofString(BODY));
-    headers(request).forEach(post::header);
-    return inBackground(
-        () -> {
-          HttpResponse<String> response = USER.send(post.build(), BodyHandlers.ofString());
-          if (response.statusCode() != 200) {
-            throw new IllegalStateException(
-                "status " + response.statusCode() + ": " + response.body(), failures.remove(route));
-          }
-          return response.body();
-        });
+  @Override
+  int port() {
+    return server.port();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.paceline.testing.fakes;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -169,16 +170,35 @@ public final class ScriptedHttpServer implements InstanceServer {
   private static Received read(String first, BufferedReader in) throws IOException {
     String host = "";
     int length = 0;
+    boolean isChunked = false;
     for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
       String value = line.substring(line.indexOf(':') + 1).trim();
       String lowerCase = line.toLowerCase(Locale.ROOT);
       host = lowerCase.startsWith("host:") ? value : host;
       length = lowerCase.startsWith("content-length:") ? Integer.parseInt(value) : length;
+      isChunked |= lowerCase.equals("transfer-encoding: chunked");
     }
+    return new Received(first, host, isChunked ? readChunks(in) : readBody(length, in));
+  }
+
+  private static String readChunks(BufferedReader in) throws IOException {
+    StringBuilder body = new StringBuilder();
+    for (String size = in.readLine(); size != null; size = in.readLine()) {
+      String chunk = readBody(Integer.parseInt(size, 16), in);
+      in.readLine();
+      if (chunk.isEmpty()) {
+        return body.toString();
+      }
+      body.append(chunk);
+    }
+    throw new EOFException("the body has no last chunk");
+  }
+
+  private static String readBody(int length, BufferedReader in) throws IOException {
     StringBuilder body = new StringBuilder();
     for (int i = 0; i < length; i++) {
       body.append((char) in.read());
     }
-    return new Received(first, host, body.toString());
+    return body.toString();
   }
 }

@@ -1,0 +1,180 @@
+package io.paceline.spring;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.selection.Routing;
+import io.paceline.testing.Extended;
+import io.paceline.testing.fakes.ScriptedHttpServer;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.gateway.server.mvc.filter.FilterFunctions;
+import org.springframework.cloud.gateway.server.mvc.filter.LoadBalancerFilterFunctions;
+import org.springframework.cloud.gateway.server.mvc.handler.GatewayRouterFunctions;
+import org.springframework.cloud.gateway.server.mvc.handler.HandlerFunctions;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.servlet.function.HandlerFilterFunction;
+import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.web.util.UriComponentsBuilder;
+
+/** Spring Cloud Gateway on servlets keeps the contract for the calls that it forwards. */
+@Extended
+class ServletGatewayContractTest extends ForwardingContract {
+  private static final HttpClient JDK =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls()).build();
+
+  // Each call has a route of its own.
+  private static final Map<String, HandlerFilterFunction<ServerResponse, ServerResponse>> targets =
+      new ConcurrentHashMap<>();
+
+  private static volatile Duration timeout = PATIENCE;
+  private static ConfigurableApplicationContext gateway;
+
+  @Configuration(proxyBeanMethods = false)
+  static class ServletGateway {
+    @Bean
+    RouterFunction<ServerResponse> routeOfTheTests() {
+      return GatewayRouterFunctions.route("all")
+          .route(request -> !request.path().equals("/error"), HandlerFunctions.http())
+          .filter(ServletGatewayContractTest::forward)
+          .build();
+    }
+
+    @Bean
+    ClientHttpRequestFactory transportOfTheTests() {
+      return (url, method) -> {
+        JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(JDK);
+        transport.setReadTimeout(timeout);
+        return transport.createRequest(url, method);
+      };
+    }
+  }
+
+  private static ServerResponse forward(ServerRequest request, HandlerFunction<ServerResponse> next)
+      throws Exception {
+    String call = requireNonNull(request.headers().firstHeader(ROUTE_HEADER));
+    try {
+      return requireNonNull(targets.remove(call)).filter(request, next);
+    } catch (RuntimeException e) {
+      failures.put(call, e);
+      throw e;
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    gateway =
+        application(ServletGateway.class)
+            .run(
+                "--spring.cloud.gateway.server.webmvc.enabled=true",
+                "--spring.autoconfigure.exclude=",
+                // The gateway leaves its connection open after a body that is too short.
+                "--server.tomcat.max-keep-alive-requests=1",
+                "--server.address=127.0.0.1",
+                "--server.port=0");
+  }
+
+  @Override
+  int port() {
+    return gateway.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+  }
+
+  @AfterAll
+  static void stop() {
+    gateway.close();
+  }
+
+  @Override
+  ConfigurableApplicationContext context() {
+    return gateway;
+  }
+
+  @Override
+  protected Future<String> send(Request request) {
+    return send(
+        request,
+        request.scheme().equals("https")
+            ? LoadBalancerFilterFunctions.lb(request.host(), (instance, url) -> withHttps(instance))
+            : LoadBalancerFilterFunctions.lb(request.host()));
+  }
+
+  private static URI withHttps(ServiceInstance instance) {
+    return UriComponentsBuilder.fromUri(instance.getUri()).scheme("https").build().toUri();
+  }
+
+  private Future<String> send(
+      Request request, HandlerFilterFunction<ServerResponse, ServerResponse> target) {
+    String call = UUID.randomUUID().toString();
+    targets.put(call, target);
+    timeout = request.timeout();
+    return send(request, call);
+  }
+
+  @Test
+  @Disabled("a blocking servlet does not learn that its client has disconnected")
+  @Override
+  protected void cancelling_aborts_the_call_and_ejects_nothing() {}
+
+  @Test
+  @Override
+  protected void a_host_with_a_dot_or_a_port_is_not_a_service() throws Exception {
+    URI fixed = URI.create("http://127.0.0.1:" + far("b").port());
+    nearHttp("a");
+    assertThat(send(request(), FilterFunctions.uri(fixed)).get()).isEqualTo("b");
+  }
+
+  /** Tomcat rejects an encoded slash, and Spring gives each parameter an equals sign. */
+  @Test
+  @Override
+  protected void a_request_arrives_with_its_path_and_query() throws Exception {
+    ScriptedHttpServer a = nearHttp("a");
+    send(new Request("http", service, "/a%20b?q=%26&r=", Routing.DEFAULT, PATIENCE)).get();
+    assertThat(a.received().get(0).line()).isEqualTo("POST /a%20b?q=%26&r=");
+  }
+
+  @Test
+  void a_call_without_an_instance_fails_with_spring_s_exception() {
+    assertThatThrownBy(this::call)
+        .cause()
+        .cause()
+        .isInstanceOf(HttpServerErrorException.class)
+        .hasMessage("503 Unable to find instance for " + service);
+  }
+
+  @Test
+  void a_user_that_aborts_its_upload_ejects_nothing() throws Exception {
+    nearHttp("a");
+    far("b");
+    assertThat(call()).isEqualTo("a");
+    targets.put("aborted", LoadBalancerFilterFunctions.lb(service));
+    try (Socket user = new Socket(InetAddress.getLoopbackAddress(), port())) {
+      String head = "POST / HTTP/1.1\r\nHost: gateway\r\nContent-Length: 9\r\n" + ROUTE_HEADER;
+      user.getOutputStream().write((head + ": aborted\r\n\r\npart").getBytes(US_ASCII));
+      user.shutdownOutput();
+      until(() -> failures.containsKey("aborted"));
+    }
+    assertThat(ejected()).isEmpty();
+  }
+}
