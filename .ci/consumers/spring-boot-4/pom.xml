@@ -35,7 +35,11 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery-shaded</artifactId>
+          <artifactId>spring-cloud-discovery</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>consul-agentless</artifactId>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
