@@ -154,8 +154,14 @@ enum Fault {
 
   WAN_CUT(THE_DATACENTER, at -> at.testbed().wan().cut(at.hold(5, 30)), LINK),
 
+  /** Its last step closes the links that the old authority has authenticated. */
   ROTATE_CERTIFICATES(
-      THE_DATACENTER, at -> at.testbed().certificates().rotate(at.hold(3, 5)), CERTIFICATES),
+      THE_DATACENTER,
+      at -> {
+        at.testbed().certificates().rotate(at.hold(3, 5));
+        at.testbed().wan().during(Outage.Kind.UNREACHABLE, () -> {});
+      },
+      CERTIFICATES),
 
   CONSUL_LEADER_KILLED(CONSUL, at -> killConsulServers(at, 1), CONSUL_SERVERS),
 
