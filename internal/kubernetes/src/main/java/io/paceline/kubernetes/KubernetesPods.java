@@ -1,6 +1,7 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
@@ -212,6 +213,10 @@ public final class KubernetesPods implements AutoCloseable {
         // A new instance waits for the catalog, from which it may inherit a maintenance.
         wanted.removeIf(service -> to.member().registry().service(service.id()).isEmpty());
       }
+      if (serving && !hasServed) {
+        // A stand-in's instance is newer than the stored one, and is inherited in its place.
+        to.reconciler().remove(stored -> hasCopy(to.member(), stored));
+      }
       PodReconciler.Outcome outcome = to.reconciler().reconcile(wanted);
       reports.set(outcome.problems(), outcome.openGates());
       incomplete.addAll(outcome.incomplete());
@@ -280,6 +285,7 @@ public final class KubernetesPods implements AutoCloseable {
         .anyMatch(
             entry ->
                 entry.instance().id().equals(instance.id())
+                    && Origin.Kind.POD.marks(entry.instance())
                     && !entry.node().name().equals(member.name()));
   }
 

@@ -75,9 +75,8 @@ final class PodAnnotations {
    */
   ServiceInstance describe(String service) {
     requireSmall();
-    String key = service.isEmpty() ? SERVICE : FURTHER_SERVICE + service;
-    String name = name(key);
-    Port port = service.isEmpty() ? mainPort() : port(key, service);
+    String name = name(service);
+    Port port = service.isEmpty() ? mainPort() : port(FURTHER_SERVICE + service, service);
     ServiceInstance instance =
         ServiceInstance.builder(name)
             .port(number(port))
@@ -113,8 +112,14 @@ final class PodAnnotations {
     }
   }
 
-  /** Appends the namespace, so that one manifest in two namespaces makes two services. */
-  private String name(String key) {
+  /**
+   * Returns the name of one of the {@link #services}. It includes the namespace, so that one
+   * manifest in two namespaces makes two services.
+   *
+   * @throws IllegalArgumentException if the name is missing or invalid
+   */
+  String name(String service) {
+    String key = service.isEmpty() ? SERVICE : FURTHER_SERVICE + service;
     String name = values.get(key);
     if (name == null) {
       throw new IllegalArgumentException(key + " is missing");

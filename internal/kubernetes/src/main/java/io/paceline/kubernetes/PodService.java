@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * One service of a pod that has Paceline's annotations and has not finished.
  *
  * @param id of the instance
+ * @param name of the service; absent if its annotation is missing or invalid
  * @param described by the annotations; absent if they are invalid
  * @param problems what is wrong with the annotations
  * @param addresses for callers, the primary one first; empty until the pod has a network
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 record PodService(
     Pod pod,
     String id,
+    Optional<String> name,
     Optional<ServiceInstance> described,
     List<PodProblem> problems,
     List<String> addresses,
@@ -67,9 +69,11 @@ record PodService(
       String node, PodResource resource, PodAnnotations annotations, String port) {
     ObjectMeta metadata = resource.getMetadata();
     Pod pod = new Pod(metadata.getNamespace(), metadata.getName(), metadata.getUid());
+    Optional<String> name = Optional.empty();
     Optional<ServiceInstance> described = Optional.empty();
     List<PodProblem> problems = new ArrayList<>();
     try {
+      name = Optional.of(annotations.name(port));
       described = Optional.of(annotations.describe(port));
     } catch (IllegalArgumentException e) {
       problems.add(new PodProblem(pod, PodProblem.INVALID, String.valueOf(e.getMessage())));
@@ -80,6 +84,7 @@ record PodService(
     return new PodService(
         pod,
         "pod:" + pod.namespace() + ":" + pod.name() + (port.isEmpty() ? "" : ":" + port),
+        name,
         described,
         List.copyOf(problems),
         addresses.stream().map(Address::ip).toList(),
@@ -104,14 +109,6 @@ record PodService(
 
   private static PodService copyOf(String node, ServiceInstance instance) {
     Map<String, String> meta = instance.meta();
-    ServiceInstance described =
-        ServiceInstance.builder(instance.service())
-            .port(instance.port())
-            .transport(instance.transport())
-            .tags(instance.tags())
-            .attributes(instance.attributes())
-            .checks(instance.checks().stream().filter(CheckReport::isMaintenance).toList())
-            .build();
     Stream<String> tagged = instance.taggedAddresses().values().stream().map(HostAndPort::host);
     return new PodService(
         new Pod(
@@ -119,7 +116,8 @@ record PodService(
             meta.getOrDefault(NAME, ""),
             meta.getOrDefault(UID, "")),
         instance.id(),
-        Optional.of(described),
+        Optional.of(instance.service()),
+        Optional.of(descriptionOf(instance)),
         List.of(),
         Stream.concat(instance.address().stream(), tagged).distinct().toList(),
         node,
@@ -130,27 +128,31 @@ record PodService(
         instance.drainingUntil());
   }
 
+  /** Returns the parts of an instance that outlast a handover. */
+  private static ServiceInstance descriptionOf(ServiceInstance instance) {
+    ServiceInstance.Builder description =
+        ServiceInstance.builder(instance.service())
+            .port(instance.port())
+            .transport(instance.transport())
+            .tags(instance.tags())
+            .attributes(instance.attributes())
+            .checks(instance.checks().stream().filter(CheckReport::isMaintenance).toList());
+    instance.drainingUntil().ifPresent(description::drainingUntil);
+    return description.build();
+  }
+
   /**
    * Returns the description with the drain and the maintenance of this pod's instance at another
-   * agent, so that both outlast a handover. The result is absent if no agent has the instance.
+   * agent, so that they outlast a handover. The result is absent if no agent has the instance.
    */
   Optional<ServiceInstance> inheritedFrom(ServiceCatalog catalog) {
-    return described.flatMap(
-        description ->
-            catalog.lookup(description.service()).entries().stream()
-                .map(ServiceEntry::instance)
-                .filter(Origin.Kind.POD::marks)
-                .filter(other -> other.id().equals(id) && pod.uid().equals(other.meta().get(UID)))
-                .findAny()
-                .map(
-                    other -> {
-                      ServiceInstance.Builder heir = description.toBuilder();
-                      other.checks().stream()
-                          .filter(CheckReport::isMaintenance)
-                          .forEach(heir::putCheck);
-                      other.drainingUntil().ifPresent(heir::drainingUntil);
-                      return heir.build();
-                    }));
+    return name.stream()
+        .flatMap(service -> catalog.lookup(service).entries().stream())
+        .map(ServiceEntry::instance)
+        .filter(Origin.Kind.POD::marks)
+        .filter(other -> other.id().equals(id) && pod.uid().equals(other.meta().get(UID)))
+        .findAny()
+        .map(PodService::descriptionOf);
   }
 
   /**
@@ -164,13 +166,12 @@ record PodService(
     if (addresses.isEmpty() || (terminatesAt.isPresent() && own.isEmpty())) {
       return Optional.empty();
     }
-    return described.or(() -> own).map(description -> withState(description, own));
+    Optional<ServiceInstance> earlier =
+        own.filter(old -> name.isPresent() && Names.equal(old.service(), name.get()));
+    return described.or(() -> earlier).map(description -> withState(description, earlier));
   }
 
-  /**
-   * Keeps what an operator has added to the instance: a drain, maintenance, further checks. An
-   * instance of another service starts without those.
-   */
+  /** Keeps what an operator has added to the instance: a drain, maintenance, further checks. */
   private ServiceInstance withState(ServiceInstance description, Optional<ServiceInstance> own) {
     Map<String, HostAndPort> tagged = new TreeMap<>();
     for (String address : addresses) {
@@ -178,10 +179,7 @@ record PodService(
       tagged.put(tag, HostAndPort.of(address, description.port()));
     }
     ServiceInstance.Builder instance =
-        own
-            .filter(old -> Names.equal(old.service(), description.service()))
-            .orElse(description)
-            .toBuilder()
+        own.orElse(description).toBuilder()
             .service(description.service())
             .id(id)
             .port(description.port())

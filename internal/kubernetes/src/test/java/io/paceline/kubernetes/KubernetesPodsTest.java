@@ -368,10 +368,16 @@ class KubernetesPodsTest {
         new ServerSocket(Kubelet.PORT, 1000, InetAddress.getByName(address));
     final ApiServerPath path = new ApiServerPath(api.port);
     final TestPod first = create("first");
+    final Optional<Path> data;
     GossipNode agent;
     KubernetesPods agentPods;
 
     OtherNode() throws Exception {
+      this(Optional.empty());
+    }
+
+    OtherNode(Optional<Path> data) throws Exception {
+      this.data = data;
       others.add(this);
       api.createNode(name);
       start();
@@ -398,12 +404,12 @@ class KubernetesPodsTest {
 
     private void startAgent(List<String> seeds) throws IOException {
       URI server = URI.create("https://127.0.0.1:" + path.port() + "/");
-      PodsConfig config =
-          new PodsConfig(name, server, directory, List.of("default:*"), Optional.empty());
+      PodsConfig config = new PodsConfig(name, server, directory, List.of("default:*"), data);
       agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
-      agent =
-          GossipNode.bind(
-              GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).agent(true).build());
+      GossipConfig.Builder gossip =
+          GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).agent(true);
+      data.ifPresent(gossip::dataDirectory);
+      agent = GossipNode.bind(gossip.build());
       agentPods.registerIn(agent);
       agent.startGossip();
     }
@@ -447,15 +453,7 @@ class KubernetesPodsTest {
   @Test
   void maintenance_outlasts_the_handover_in_both_directions() throws Exception {
     OtherNode other = new OtherNode();
-    other
-        .agent
-        .registry()
-        .change(
-            draft -> {
-              draft.beginMaintenance("pod:default:" + other.first.name, "");
-              return null;
-            })
-        .join();
+    beginMaintenance(other.agent, other.first);
     await(() -> only().health() == HealthStatus.CRITICAL);
 
     other.agentPods.handOver();
@@ -466,6 +464,30 @@ class KubernetesPodsTest {
 
     await(() -> onlyOwnerIs(other.name));
     assertThat(only().checks()).anyMatch(CheckReport::isMaintenance);
+  }
+
+  @Test
+  void maintenance_at_a_stand_in_prevails_over_what_a_killed_agent_has_stored() throws Exception {
+    OtherNode other = new OtherNode(Optional.of(directory.resolve("other-data")));
+    other.killAgent();
+    await(() -> onlyOwnerIs(node));
+    beginMaintenance(member, other.first);
+
+    other.startAgent();
+
+    await(() -> onlyOwnerIs(other.name));
+    assertThat(only().checks()).anyMatch(CheckReport::isMaintenance);
+  }
+
+  private static void beginMaintenance(GossipNode agent, TestPod pod) {
+    agent
+        .registry()
+        .change(
+            draft -> {
+              draft.beginMaintenance("pod:default:" + pod.name, "");
+              return null;
+            })
+        .join();
   }
 
   @Test

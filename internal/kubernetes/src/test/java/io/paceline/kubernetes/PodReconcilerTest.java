@@ -110,6 +110,26 @@ class PodReconcilerTest {
   }
 
   @Test
+  void a_pod_leaves_when_it_no_longer_names_its_service_although_other_annotations_remain() {
+    reconcile(web.annotate("tags", "v2"));
+
+    reconcile(web.without("service"));
+
+    assertThat(ids()).isEmpty();
+  }
+
+  @Test
+  void the_earlier_description_of_a_pod_with_an_invalid_port_outlasts_a_handover() {
+    reconcile(web.annotate("port", "8080"));
+
+    PodService invalid = web.annotate("port", "htp").read().get(0);
+
+    assertThat(invalid.instance(invalid.inheritedFrom(node.catalog())))
+        .map(ServiceInstance::port)
+        .contains(8080);
+  }
+
+  @Test
   void a_new_pod_with_the_same_name_does_not_inherit_the_drain() {
     reconcile(web);
     reconcile(web.metadata("deletionTimestamp", "2099-01-01T00:00:30Z"));

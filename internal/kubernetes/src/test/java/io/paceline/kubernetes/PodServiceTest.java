@@ -166,11 +166,14 @@ class PodServiceTest {
   @Test
   void after_an_invalid_change_the_instance_keeps_its_description_and_follows_the_pod() {
     Optional<ServiceInstance> before = instance();
-    pod.annotate("service", "other").annotate("port", "nonsense");
+    pod.annotate("port", "nonsense");
     assertThat(after(before)).isEqualTo(before);
 
     pod.ready(false);
     assertThat(after(before).orElseThrow().health()).isEqualTo(HealthStatus.CRITICAL);
+
+    pod.annotate("service", "other");
+    assertThat(after(before)).as("it has left its former service").isEmpty();
   }
 
   @Test
