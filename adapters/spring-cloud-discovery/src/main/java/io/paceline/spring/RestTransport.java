@@ -10,8 +10,10 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpTimeoutException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BiPredicate;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +153,14 @@ final class RestTransport implements ClientHttpRequestExecution {
       }
       HttpAttempts.handOver(attempt, request.getMethod().name(), isBodyWatched);
     }
-    return request.execute();
+    try {
+      return request.execute();
+    } catch (CancellationException e) {
+      // Spring's timeout cancels the JDK's call, and Spring 6.2.7 does not always translate that.
+      IOException timeout = new HttpTimeoutException("Request timed out");
+      timeout.initCause(e);
+      throw timeout;
+    }
   }
 
   /**
