@@ -27,8 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,29 +38,22 @@ import org.junit.jupiter.api.Test;
 final class ConsulLanInteropTest {
   private static final byte[] KEY = new byte[32];
 
-  private static @Nullable ConsulServer running;
-
   private final List<GossipNode> nodes = new ArrayList<>();
   private ConsulServer consul;
 
+  /**
+   * Each test has its own pool. Among the dead members of earlier tests, the server would doubt its
+   * own health and wait for confirmations (Lifeguard), and need a minute to detect a crash.
+   */
   @BeforeEach
   void startServer() throws IOException {
-    if (running == null) {
-      running = ConsulServer.start("-encrypt=" + Base64.getEncoder().encodeToString(KEY));
-    }
-    consul = running;
+    consul = ConsulServer.start("-encrypt=" + Base64.getEncoder().encodeToString(KEY));
   }
 
   @AfterEach
-  void closeNodes() {
+  void stopAll() {
     nodes.forEach(GossipNode::abort);
-  }
-
-  @AfterAll
-  static void stopServer() throws IOException {
-    if (running != null) {
-      running.close();
-    }
+    consul.close();
   }
 
   private GossipConfig.Builder config(String name) {
@@ -186,29 +177,21 @@ final class ConsulLanInteropTest {
     return passing;
   }
 
-  /**
-   * In a pool of its own: Consul spends the few transmissions of a query on members that died a
-   * moment ago as well, and other tests leave some.
-   */
   @Test
   void consul_rotates_the_keys_of_a_node() throws Exception {
     byte[] next = new byte[32];
     next[0] = 1;
     String key = Base64.getEncoder().encodeToString(next);
     String old = Base64.getEncoder().encodeToString(KEY);
-    try (ConsulServer fresh = ConsulServer.start("-encrypt=" + old);
-        GossipNode node =
-            GossipNode.start(
-                config("lan-4").leaveTimeout(Duration.ZERO).seeds(fresh.lan()).build())) {
-      awaitStatus(fresh, "lan-4", "passing");
-      for (String step : List.of("-install=" + key, "-use=" + key, "-remove=" + old)) {
-        assertThat(fresh.run("keyring", step)).doesNotContainIgnoringCase("error");
-      }
-      assertThat(node.keyring().list().get(30, TimeUnit.SECONDS).keyCounts())
-          .containsOnly(Map.entry(key, 2));
-      await()
-          .untilAsserted(() -> assertThat(fresh.run("members")).containsPattern("lan-4 .* alive "));
+    GossipNode node = joined(config("lan-4"));
+    awaitStatus("lan-4", "passing");
+    for (String step : List.of("-install=" + key, "-use=" + key, "-remove=" + old)) {
+      assertThat(consul.run("keyring", step)).doesNotContainIgnoringCase("error");
     }
+    assertThat(node.keyring().list().get(30, TimeUnit.SECONDS).keyCounts())
+        .containsOnly(Map.entry(key, 2));
+    await()
+        .untilAsserted(() -> assertThat(consul.run("members")).containsPattern("lan-4 .* alive "));
   }
 
   @Test
@@ -249,13 +232,9 @@ final class ConsulLanInteropTest {
   }
 
   private void awaitStatus(String node, String status) {
-    awaitStatus(consul, node, status);
-  }
-
-  private static void awaitStatus(ConsulServer server, String node, String status) {
     await(node + " is " + status)
         .pollInterval(Duration.ofMillis(100))
-        .until(() -> server.status(node, "serfHealth").equals(status));
+        .until(() -> consul.status(node, "serfHealth").equals(status));
   }
 
   private static void eventually(Callable<Boolean> condition) {
