@@ -35,6 +35,12 @@ public final class Bounds {
   /** Until a member has noticed that its host has a new address. */
   static final long NEW_ADDRESS_MILLIS = 10_000;
 
+  /**
+   * Until Consul's servers accept the new address of a member of their LAN pool. They require that
+   * it has been dead at its old address for 30 s (memberlist's {@code DeadNodeReclaimTime}).
+   */
+  static final long NAME_RECLAIM_MILLIS = DETECTION_MILLIS + 30_000;
+
   /** Until an instance is shown everywhere, after its registration or an outage of its owner. */
   static final long VISIBLE_MILLIS = 30_000;
 

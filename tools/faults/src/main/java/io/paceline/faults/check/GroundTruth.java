@@ -50,13 +50,30 @@ public final class GroundTruth {
         .filter(Observer::isMember)
         .forEach(observer -> datacenters.put(observer.host(), observer.datacenter()));
     configured = facts(Configured.class).toList();
+    addresses = index(facts(Addressed.class), Addressed::host);
+    List<Outage> ofFaults =
+        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters, gateways());
     outages =
-        ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters, gateways()).stream()
+        Stream.concat(ofFaults.stream(), lockouts())
             .sorted(Comparator.comparingLong(Outage::atMillis))
             .toList();
     changes = index(facts(Changed.class), Changed::instance);
     instances = index(changes.keySet().stream(), Instance::service);
-    addresses = index(facts(Addressed.class), Addressed::host);
+  }
+
+  /**
+   * Returns the times in which Consul's servers exclude a member that has moved from their pool.
+   */
+  private Stream<Outage> lockouts() {
+    return configuredAs(Configured.Part.IN_LAN_POOL).stream()
+        .flatMap(host -> addresses(host).stream().skip(1))
+        .map(
+            move ->
+                new Outage(
+                    move.atMillis(),
+                    move.atMillis() + Bounds.NAME_RECLAIM_MILLIS,
+                    move.host(),
+                    Outage.Kind.UNREACHABLE));
   }
 
   static <K, V> Map<K, List<V>> index(Stream<V> values, Function<V, K> key) {

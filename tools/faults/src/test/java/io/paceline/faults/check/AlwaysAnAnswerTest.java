@@ -11,6 +11,7 @@ import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
 import static io.paceline.faults.check.HandMadeHistory.shown;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Configured;
@@ -48,6 +49,15 @@ class AlwaysAnAnswerTest {
 
     assertThat(history.answers(PEER, UNKNOWN, 9, 10, 49, 50, 60, 99, 100).violations(guarantee))
         .containsExactly(9, 50, 100);
+  }
+
+  @Test
+  void a_new_address_is_an_outage_of_45_seconds_only_in_consuls_lan_pool() {
+    history.add(new Addressed(10_000, "owner", "10.0.0.2")).answers(PEER, UNKNOWN, 9, 84, 85);
+    assertThat(history.violations(guarantee)).containsExactly(9, 84, 85);
+
+    history.add(new Configured(0, "owner", Configured.Part.IN_LAN_POOL));
+    assertThat(history.violations(guarantee)).containsExactly(9, 85);
   }
 
   @Test
