@@ -19,7 +19,7 @@
     <maven.install.skip>true</maven.install.skip>
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Every build starts applications and calls through each client. The extended suite runs all tests. -->
-    <surefire.includes>ActuatorConventionsTest,LoadBalancerTest,PacelineAutoConfigurationTest</surefire.includes>
+    <surefire.includes>LoadBalancerTest,PacelineAutoConfigurationTest</surefire.includes>
   </properties>
 
   <dependencyManagement>

@@ -10,7 +10,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ final class ConsulCatalogTest {
   }
 
   @Test
-  @Interop // too slow for the portable suite
+  @Extended
   void whatever_a_server_answers_the_last_good_view_stays() throws Exception {
     assertThat(fetch().entries()).hasSize(1);
     List<ScriptedServer.Script> faults =

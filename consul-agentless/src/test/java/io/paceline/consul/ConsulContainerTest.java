@@ -1,10 +1,10 @@
 package io.paceline.consul;
 
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import java.io.IOException;
 
 /** The same contract with a server in a container, as many users have theirs. */
-@Interop
+@Extended
 final class ConsulContainerTest extends ConsulInteropTest {
   @Override
   ConsulServer startServer() throws IOException {

@@ -3,6 +3,7 @@ package io.paceline.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lab as docs/how-to/link-datacenters.md starts it. */
+@Extended
 class DatacenterLabIT {
   @TempDir Path directory;
 

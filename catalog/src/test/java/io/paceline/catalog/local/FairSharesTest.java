@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +17,7 @@ class FairSharesTest {
 
   @Test
   @Promise("T4")
+  @Extended
   void the_pods_of_one_namespace_leave_room_for_those_of_another() {
     int pods = 0;
     while (addsPod("shop", "web-" + pods)) {

@@ -7,12 +7,14 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A non-member names members that do not exist, to a cluster without a key. */
+@Extended
 final class NameFloodTest {
   private static final int NODES = 8;
   private static final int NAMES_PER_TICK = 50;

@@ -7,7 +7,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.GossipTuning;
-import io.paceline.testing.Interop;
+import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * takes a minute to come, and with services that only Paceline nodes may be sent.
  */
 @Timeout(300)
-@Interop
+@Extended
 final class SerfLogsInteropTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder; // the logs: wanted after a failure

@@ -9,6 +9,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares what a replica is charged with what the garbage collector finds. */
+@Extended
 class HeapEstimateTest {
   private static final long FILLED_BYTES = 30 << 20;
   private static final NodeEntry NODE = NodeEntry.builder("owner", "10.0.0.1", "dc1").build();

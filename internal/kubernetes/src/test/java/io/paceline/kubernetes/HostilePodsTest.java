@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Randomized
 class HostilePodsTest {
-  private static final int CHANGES = Suite.rounds(100, 5_000);
+  private static final int CHANGES = Suite.rounds(30, 5_000);
 
   /** Its suffix turns the name {@code db-my} into the service {@code db} of {@code my-shop}. */
   private static final String HOSTILE = "shop";

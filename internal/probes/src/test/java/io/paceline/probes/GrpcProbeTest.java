@@ -15,6 +15,8 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -124,10 +126,11 @@ class GrpcProbeTest {
   }
 
   @Test
+  @Randomized
   void random_bytes_are_never_more_than_an_io_exception() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
-    for (int i = 0; i < 5_000; i++) {
+    for (int i = 0; i < Suite.rounds(300, 20_000); i++) {
       byte[] bytes = new byte[random.nextInt(64)];
       random.nextBytes(bytes);
       if (bytes.length > 3 && random.nextBoolean()) {

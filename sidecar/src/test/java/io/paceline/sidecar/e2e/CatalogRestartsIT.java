@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * deregister services.
  */
 @Randomized
+@Extended
 final class CatalogRestartsIT {
   private static final int ROUNDS = Suite.rounds(2, 50);
   private static final int RESTARTED = 2;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,6 +115,7 @@ class ChecksRestartIT {
   }
 
   @Test
+  @Extended
   void a_service_file_replaces_its_own_checks_and_keeps_those_added_over_http() throws IOException {
     Path files = Files.createDirectory(directory.resolve("services"));
     String[] options = {

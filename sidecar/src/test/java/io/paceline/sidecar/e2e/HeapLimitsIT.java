@@ -20,6 +20,7 @@ import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -50,6 +51,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** Offers an agent with 128 MiB of heap more than it can hold, by every input at the same time. */
+@Extended
 final class HeapLimitsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Nsupdate;
 import io.paceline.testing.Ports;
@@ -180,6 +181,7 @@ class LauncherIT {
 
   @Test
   @JvmOnly
+  @Extended
   void debian_package_is_installed_upgraded_and_removed() throws IOException {
     try (InitSystem host = InitSystem.boot(directory, "debian")) {
       host.copy(debianPackage(), "/opt/paceline.deb");
@@ -216,6 +218,7 @@ class LauncherIT {
 
   @Test
   @JvmOnly
+  @Extended
   void tarball_is_installed_upgraded_and_rolled_back_beside_a_running_agent() throws IOException {
     Result built =
         PacelineJar.finish(

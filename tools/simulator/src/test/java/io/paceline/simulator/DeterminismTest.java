@@ -3,6 +3,7 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.cli.SimulatorMain;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.RealProgram;
@@ -40,6 +41,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Extended
   void another_seed_has_another_trace() throws IOException, InterruptedException {
     assertThat(trace(THIS_JAVA, 1)).isNotEqualTo(trace(THIS_JAVA, 2));
   }

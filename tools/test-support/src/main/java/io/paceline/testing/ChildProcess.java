@@ -88,6 +88,7 @@ public final class ChildProcess {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-XX:CompileThresholdScaling=5", "-XX:MetaspaceSize=256m"));
     command.addAll(List.of(arguments));
     return command;
   }

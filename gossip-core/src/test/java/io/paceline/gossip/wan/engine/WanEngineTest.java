@@ -27,6 +27,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -247,6 +248,7 @@ final class WanEngineTest {
 
   @Test
   @Promise("L6")
+  @Extended
   void datacenters_links_and_topics_are_limited() {
     int tooMany = (int) (WanLimits.TOPICS_HEAP / 2 / 700);
     for (int i = 0; i < WanLimits.GATEWAY_LINKS; i++) {
@@ -313,6 +315,7 @@ final class WanEngineTest {
 
   @Test
   @Promise("L8")
+  @Extended
   void an_export_that_outgrows_its_memory_is_incomplete_until_there_is_room() {
     int bytes = 40_000;
     NodeEntry node =

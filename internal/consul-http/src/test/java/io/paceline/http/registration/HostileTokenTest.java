@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 @Randomized
 class HostileTokenTest {
-  private static final int REQUESTS = Suite.rounds(400, 30_000);
+  private static final int REQUESTS = Suite.rounds(100, 30_000);
 
   private static final List<String> ANSWERS =
       List.of(
@@ -129,6 +130,7 @@ class HostileTokenTest {
 
   @Test
   @Promise("T4")
+  @Extended
   void a_token_above_its_share_can_still_enter_maintenance_and_register_again() {
     ok(db, registration("db-1"));
     fillUntilRefused(db, "db");

@@ -25,6 +25,8 @@ import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
 import io.paceline.testing.Promise;
+import io.paceline.testing.Randomized;
+import io.paceline.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -216,15 +218,17 @@ final class CrashEvidenceTest {
 
   @Test
   @Promise({"G12", "S1"})
-  void ten_thousand_resets_rejects_nat_timeouts_and_forged_reports_suspect_no_member() {
+  @Randomized
+  void resets_rejects_nat_timeouts_and_forged_reports_suspect_no_member() {
     Scenario scenario = cluster(10);
     Simulation simulation = scenario.simulation();
     simulation.watch(new NoFalseFailures(simulation));
     Forger forger = simulation.corrupt(simulation.addNode("forger"));
     List<VirtualNode> members = simulation.nodes().subList(0, 10);
     SeededRandom random = new SeededRandom(simulation.seed());
+    int faults = Suite.rounds(500, 10_000);
     int[] injected = new int[4];
-    while (injected[0] + injected[1] + injected[2] + injected[3] < 10_000) {
+    while (Arrays.stream(injected).sum() < faults) {
       VirtualNode member = members.get(random.nextInt(members.size()));
       int kind = random.nextInt(injected.length);
       member.rejectStreams(kind == 1);
@@ -239,7 +243,7 @@ final class CrashEvidenceTest {
       simulation.run(ofMillis(500));
     }
     System.out.println("resets, rejects, NAT timeouts, forgeries: " + Arrays.toString(injected));
-    assertThat(Arrays.stream(injected).min().orElseThrow()).isGreaterThan(500);
+    assertThat(Arrays.stream(injected).min().orElseThrow()).isGreaterThan(faults / 20);
     expectAtAll(scenario, "a", "b");
   }
 }

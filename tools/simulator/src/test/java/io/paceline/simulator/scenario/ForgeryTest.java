@@ -34,7 +34,7 @@ final class ForgeryTest {
 
   static LongStream seeds() {
     return ONLY_SEED == null
-        ? LongStream.rangeClosed(1, Suite.rounds(5, 200))
+        ? LongStream.rangeClosed(1, Suite.rounds(2, 200))
         : LongStream.of(ONLY_SEED);
   }
 

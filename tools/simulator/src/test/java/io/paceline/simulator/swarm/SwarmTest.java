@@ -2,6 +2,7 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.time.Duration;
@@ -25,6 +26,7 @@ class SwarmTest {
   }
 
   @Test
+  @Extended
   void fresh_seeds_of_forty_nodes_pass() {
     pass(40, Math.max(1, FRESH / 20));
   }
