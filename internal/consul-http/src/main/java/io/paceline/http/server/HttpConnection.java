@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one client connection, one request at a time. It reads no further requests while a reply
  * is pending or the client is not reading. Pipelined requests wait in a queue, which is bounded by
- * one read of at most 64 KiB. Used on the connection's event loop only.
+ * one read or one TLS record. Used on the connection's event loop only.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Asks a connection to close as soon as no reply is pending. */

@@ -22,6 +22,12 @@ final class HttpLimits {
   /** The part of a request's head that its connection pays for. */
   static final int HEAD_BYTES_FREE = 1 << 10;
 
+  /**
+   * The size of one read from the socket. Netty's codec fails if 128 requests wait for their
+   * responses, so the rest of a longer pipeline must stay in the socket.
+   */
+  static final int READ_BYTES = 2 << 10;
+
   static final int HEADER_BYTES_MAX = 16 << 10;
 
   /** A header can be as short as five bytes, but takes far more memory. */

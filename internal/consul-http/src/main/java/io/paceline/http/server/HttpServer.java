@@ -1,6 +1,7 @@
 package io.paceline.http.server;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -153,6 +154,9 @@ public final class HttpServer implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, 1_024)
             .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
             .childHandler(
                 new Pipeline(

@@ -89,6 +89,22 @@ class HttpServerTest {
   }
 
   @Test
+  void a_long_pipeline_waits_in_the_socket_while_the_handler_is_busy() throws IOException {
+    server.close();
+    server =
+        HttpServer.start(
+            LOOPBACK,
+            call -> answer(call).thenApplyAsync(reply -> reply),
+            HttpSecurity.NONE,
+            faults,
+            LONG,
+            LONG,
+            new HeapBudget());
+
+    assertThat(exchange(GET.repeat(499) + GET_AND_CLOSE).split("HTTP/1.1 200 ")).hasSize(501);
+  }
+
+  @Test
   void fragmented_request_is_reassembled() throws IOException {
     String query = "?q=" + "x".repeat(7_000); // several reads of the socket
     assertThat(exchange(GET_AND_CLOSE.replace("/x", "/x" + query)))
