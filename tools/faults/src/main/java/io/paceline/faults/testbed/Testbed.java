@@ -56,6 +56,7 @@ public final class Testbed implements AutoCloseable {
   private final Map<Machine, Applications> applications = new LinkedHashMap<>();
   private final Background subscribers = new Background();
   private final Set<String> services = new LinkedHashSet<>();
+  private final Set<String> servicesOfBerlin = new LinkedHashSet<>();
   private boolean isClosed; // guarded by this
 
   private final Backbone wan;
@@ -110,6 +111,10 @@ public final class Testbed implements AutoCloseable {
     return !modes.contains(Mode.ONE_DATACENTER);
   }
 
+  private boolean showsGossip(GossipPool pool) {
+    return pool == berlin || !modes.contains(Mode.SOURCE_CONSUL);
+  }
+
   private ConsulCluster addConsul(Lan lan) throws IOException {
     List<Machine> servers = new ArrayList<>();
     for (int i = 1; i <= CONSUL_SERVERS; i++) {
@@ -138,6 +143,9 @@ public final class Testbed implements AutoCloseable {
 
   private void deploy(Machine machine, Service service) {
     services.add(service.name());
+    if (machine.datacenter().equals(BERLIN)) {
+      servicesOfBerlin.add(service.name());
+    }
     applicationsOf(machine).start(service);
   }
 
@@ -172,7 +180,7 @@ public final class Testbed implements AutoCloseable {
     deploy(machine, new Service("api-" + datacenter, daemon, Check.HTTP, true));
     deploy(machine, new Service("db-" + name, ofDatabase, Check.HTTP, false));
     deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
-    if (role == Role.AGENT) {
+    if (role == Role.AGENT && showsGossip(pool)) { // the update names the member's gossip node
       deploy(machine, new Service("lease-" + datacenter, new LocalDns(machine), Check.NONE, true));
     }
   }
@@ -206,7 +214,13 @@ public final class Testbed implements AutoCloseable {
     if (modes.contains(Mode.SOURCE_GOSSIP)) {
       all.remove(EXTERNAL_SERVICE);
     }
-    members().forEach(member -> clients.startAt(member, all));
+    berlin.members().forEach(member -> clients.startAt(member, all));
+    // If all names are Consul's, none of them fails over (rule A1).
+    List<String> atParis =
+        all.stream()
+            .filter(name -> showsGossip(paris) || !servicesOfBerlin.contains(name))
+            .toList();
+    paris.members().forEach(member -> clients.startAt(member, atParis));
   }
 
   /**
@@ -278,12 +292,14 @@ public final class Testbed implements AutoCloseable {
     return certificates;
   }
 
-  /** Waits until both agents of Paris have a current answer from Berlin. */
+  /** Waits until both agents of one datacenter have a current answer from the other. */
   public void awaitLink() throws IOException {
-    for (MemberHost agent : paris.agents()) {
+    GossipPool importer = showsGossip(paris) ? paris : berlin;
+    String exporter = importer == paris ? BERLIN : PARIS;
+    for (MemberHost agent : importer.agents()) {
       Retry.until(
-          agent.machine().name() + " is linked to " + BERLIN,
-          () -> agent.daemon().find("job-" + BERLIN).kind() == Reply.Kind.CURRENT);
+          agent.machine().name() + " is linked to " + exporter,
+          () -> agent.daemon().find("job-" + exporter).kind() == Reply.Kind.CURRENT);
     }
   }
 
