@@ -226,6 +226,13 @@ class OperatorIT {
     assertThat(a.cli("force-leave", "c").exitCode()).isEqualTo(6);
   }
 
+  /** These commands write JSON themselves, for which the native agent needs metadata. */
+  @Test
+  void status_and_why_print_json() {
+    assertThat(a.cli("status", "--json").out()).contains("\"Problems\"");
+    assertThat(a.cli("why", "--json", "nothing").out()).contains("\"Conclusion\"");
+  }
+
   @Test
   @Interop
   void metrics_are_in_valid_prometheus_format() throws Exception {

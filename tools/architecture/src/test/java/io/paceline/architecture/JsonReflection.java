@@ -23,7 +23,7 @@ final class JsonReflection {
           "internal/kubernetes",
           "io.paceline.kubernetes.\\w+Resource\\b.*",
           "sidecar",
-          "io.paceline.sidecar.(api|cli.AgentClient|secrets).*");
+          "io.paceline.sidecar.*");
 
   private static final String BOUND_SUPERTYPE = ".*\\.(Record|TypeAdapter(Factory)?|HasMetadata)";
 
