@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>memberlist uses a ticker, which delays a broadcast by half an interval at every hop. Here the
  * first broadcast after an idle period is sent immediately, and receivers forward it immediately.
  * Only broadcasts that follow soon after have to wait. The packet rate is the same.
+ *
+ * <p>That rate carries about 13 changes per second, but a rollout causes changes in proportion to
+ * the cluster's size. So a large cluster sends further rounds while its packets are full (rule
+ * M18).
  */
 final class Dissemination {
   private static final int INTERVALS_TO_THE_DEAD = 10;
@@ -29,6 +33,7 @@ final class Dissemination {
 
   private DeadlineQueue.@Nullable Timer tick;
   private boolean delegateStarved;
+  private boolean backlogged;
 
   Dissemination(SwimCore core) {
     this.core = core;
@@ -93,7 +98,16 @@ final class Dissemination {
         !delegateFirst
             && core.delegate.hasBroadcasts()
             && packet.parts().size() <= parts + 1
-            && packet.remaining() < core.sizer.packetBytesMax() / 4;
+            && isFull(packet);
+  }
+
+  private boolean isFull(PacketBuilder packet) {
+    return packet.remaining() < core.sizer.packetBytesMax() / 4;
+  }
+
+  /** Returns whether the packets of the latest round of gossip were full. */
+  boolean isBacklogged() {
+    return backlogged;
   }
 
   private int transmitsMax() {
@@ -111,8 +125,7 @@ final class Dissemination {
    * there are no peers, so that the first broadcast to a seed is not delayed.
    */
   void arm(long nowNanos) {
-    boolean waiting = !queue.isEmpty() || core.delegate.hasBroadcasts();
-    if (waiting && (tick == null || !tick.isPending()) && core.table.size() > 1) {
+    if (hasBroadcasts() && (tick == null || !tick.isPending()) && core.table.size() > 1) {
       boolean silent = nextTickNanos - nowNanos <= 0;
       long waitNanos = hasTicker() ? Math.floorMod(nextTickNanos - nowNanos, intervalNanos) : 0;
       tick = core.timers.at(silent ? nowNanos + waitNanos : nextTickNanos, this::onTick);
@@ -122,7 +135,7 @@ final class Dissemination {
   private void onTick(long nowNanos) {
     nextTickNanos = nowNanos + (hasTicker() ? intervalNanos : nextIntervalNanos());
     if (core.uses(Mechanism.ADDRESS_REUSE_GUARD)) {
-      targets(this::isPeerUp).forEach(member -> gossip(nowNanos, member));
+      gossipRounds(nowNanos, this::isPeerUp);
       // A member that was falsely declared dead can refute; later it finds out when it pings.
       // It is an extra target, or alive members would get little gossip after a mass failure.
       long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
@@ -131,10 +144,27 @@ final class Dissemination {
         gossip(nowNanos, dead);
       }
     } else {
-      targets(member -> isPeerUp(member) || isRecentlyDead(nowNanos, member))
-          .forEach(member -> gossip(nowNanos, member));
+      gossipRounds(nowNanos, member -> isPeerUp(member) || isRecentlyDead(nowNanos, member));
     }
     arm(nowNanos);
+  }
+
+  private void gossipRounds(long nowNanos, Predicate<SwimMember> filter) {
+    int rounds =
+        Math.min(
+            SwimLimits.GOSSIP_ROUNDS_MAX,
+            1 + (core.clusterSize() - 1) / SwimLimits.SMALL_CLUSTER_MAX);
+    do {
+      boolean full = false;
+      for (SwimMember member : targets(filter)) {
+        full |= isFull(gossip(nowNanos, member));
+      }
+      backlogged = full && hasBroadcasts();
+    } while (backlogged && --rounds > 0);
+  }
+
+  private boolean hasBroadcasts() {
+    return !queue.isEmpty() || core.delegate.hasBroadcasts();
   }
 
   private List<SwimMember> targets(Predicate<SwimMember> filter) {
@@ -148,7 +178,7 @@ final class Dissemination {
    * A suspect or dead member receives only its own state. Its address may have been given to a
    * member of another cluster, which would merge both if it learned of a third member.
    */
-  private void gossip(long nowNanos, SwimMember member) {
+  private PacketBuilder gossip(long nowNanos, SwimMember member) {
     PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);
     if (getsBroadcasts(member)) {
       fill(nowNanos, packet);
@@ -159,6 +189,7 @@ final class Dissemination {
       boolean checksum = member.versions().protocolMax() >= Versions.CRC;
       core.out.packet(member.address(), packet.parts(), checksum);
     }
+    return packet;
   }
 
   /**

@@ -25,6 +25,7 @@ final class EarlyPushPulls {
   private static final int MEMBERS_PER_JOIN = 25;
 
   private final SwimCore core;
+  private final Dissemination gossip;
   private final DeadlineQueue.Action pushPull;
   private final long graceNanos;
   private final long burstNanos;
@@ -41,8 +42,9 @@ final class EarlyPushPulls {
   /** The pause before the next push/pull, or 0 if it need not wait. */
   private long pauseNanos;
 
-  EarlyPushPulls(SwimCore core, DeadlineQueue.Action pushPull) {
+  EarlyPushPulls(SwimCore core, Dissemination gossip, DeadlineQueue.Action pushPull) {
     this.core = core;
+    this.gossip = gossip;
     this.pushPull = pushPull;
     long intervalNanos = core.config.gossip().interval().toNanos();
     this.graceNanos = GRACE_GOSSIP_INTERVALS * intervalNanos;
@@ -77,7 +79,20 @@ final class EarlyPushPulls {
     core.timers.at(nowNanos + Math.max(waitNanos, restNanos), this::onDue);
   }
 
+  /**
+   * In a large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
+   * repeated while they are under way. A member to which much of the cluster is new does not wait:
+   * it has just joined or was cut off, so the broadcasts were not sent to it.
+   */
+  private boolean awaitsBroadcasts() {
+    return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;
+  }
+
   private void onDue(long nowNanos) {
+    if (awaitsBroadcasts()) {
+      core.timers.at(nowNanos + graceNanos, this::onDue);
+      return;
+    }
     scheduled = false;
     if (pinger == null) {
       lastJoinNanos = nowNanos; // joins that this push/pull reveals continue the burst

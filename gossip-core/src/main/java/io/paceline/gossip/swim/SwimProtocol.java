@@ -100,7 +100,7 @@ public final class SwimProtocol implements SwimView {
     probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
 
     pushPulls = new PushPullExchange(core, local, membership, streams, fallback, paths);
-    earlyPushPulls = new EarlyPushPulls(core, pushPulls::openToRandom);
+    earlyPushPulls = new EarlyPushPulls(core, gossip, pushPulls::openToRandom);
     responder = new PingResponder(core, local, gossip, pings, paths, earlyPushPulls);
     watches = new CrashWatches(core, pings, this::onWatchBroken);
     acceptedWatches = new AcceptedWatches(core, watches);

@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What one member must not do because thousands of others would do it too (rule M14). */
+/** What a member does differently in a large cluster (rules M14 and M18). */
 class LargeClusterTest {
   private final TestEngine engine = new TestEngine();
 
@@ -126,5 +128,58 @@ class LargeClusterTest {
     assertThat(IntStream.rangeClosed(1, 1_000).filter(i -> engine.swim.isTcpBlocked(address(i))))
         .as("only checks that were already running may be outdated")
         .hasSizeLessThan(16);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127, 100, 3", "128, 100, 6", "1000, 100, 24", "3000, 100, 48", "1000, 1, 3"})
+  @Promise("M18")
+  void full_packets_are_followed_by_more_the_larger_the_cluster_is(
+      int peers, int changes, int packets) {
+    join(peers);
+    engine.passAcking(3_000);
+    engine.out.clear();
+
+    update(changes);
+    engine.pass(0);
+
+    assertThat(engine.out.packets).hasSize(packets);
+  }
+
+  @Test
+  @Promise("M18")
+  void the_push_pull_after_a_burst_of_joins_waits_until_the_backlog_is_sent() {
+    join(200);
+    engine.passAcking(30_000); // past the first regular push/pull
+    engine.knows("c", "d", "e", "f", "g", "h", "i", "j");
+    update(200);
+
+    engine.passAcking(2_000);
+    assertThat(pushPulls()).isZero();
+
+    engine.passAcking(3_000);
+    assertThat(engine.swim.queued()).isZero();
+    assertThat(pushPulls()).isOne();
+  }
+
+  @Test
+  @Promise("M18")
+  void a_joiner_does_not_postpone_its_second_push_pull() {
+    join(200);
+    update(200);
+
+    engine.passAcking(2_000);
+
+    assertThat(engine.swim.queued()).isPositive();
+    assertThat(pushPulls()).isEqualTo(2);
+  }
+
+  private void update(int members) {
+    for (int i = 1; i <= members; i++) {
+      engine.receive(address(i), new Alive(2, "m" + i, address(i), Bytes.EMPTY, Versions.SERF));
+    }
+  }
+
+  private long pushPulls() {
+    return engine.out.opened.stream().filter(opened -> opened.first() instanceof PushPull).count();
   }
 }
