@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Computes which instances of a service are eligible for new work, and their shares. A pure
@@ -140,12 +141,15 @@ public final class Selector {
       return entries;
     }
     long caller = StableHash.of(context.caller().orElse(""));
-    List<ServiceEntry> chosen =
-        entries.stream()
-            .sorted(Comparator.comparingDouble(e -> -Shares.score(caller, Shares.hash(e), 1)))
-            .limit(max)
-            .toList();
-    return entries.stream().filter(chosen::contains).toList(); // in the order of the view
+    double[] scores =
+        entries.stream().mapToDouble(e -> Shares.score(caller, Shares.hash(e), 1)).toArray();
+    return IntStream.range(0, entries.size())
+        .boxed()
+        .sorted(Comparator.comparingDouble(i -> -scores[i]))
+        .limit(max)
+        .sorted() // in the order of the view
+        .map(entries::get)
+        .toList();
   }
 
   // Locality.

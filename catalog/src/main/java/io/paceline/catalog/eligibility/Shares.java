@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
@@ -18,10 +19,12 @@ public final class Shares {
 
   private final List<ServiceEntry> entries;
   private final double[] cumulative;
-  private final long[] hashes;
   private final boolean uniform;
   private final int near;
   private final long validUntilEpochMillis;
+
+  /** Computed for the first key, because most callers have none. */
+  private volatile long @Nullable [] entryHashes;
 
   /**
    * Creates the shares.
@@ -32,8 +35,7 @@ public final class Shares {
   Shares(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
     this.entries = List.copyOf(entries);
     this.cumulative = cumulative(weights);
-    this.hashes = entries.stream().mapToLong(Shares::hash).toArray();
-    this.uniform = Arrays.stream(weights).distinct().count() <= 1;
+    this.uniform = Arrays.stream(weights).allMatch(weight -> weight == weights[0]);
     this.near = near;
     this.validUntilEpochMillis = validUntilEpochMillis;
   }
@@ -134,6 +136,11 @@ public final class Shares {
    * SDC 2015: the score is -weight / ln(hash), which gives shares in exact proportion.
    */
   public int rendezvous(long keyHash) {
+    long[] hashes = entryHashes;
+    if (hashes == null) {
+      hashes = entries.stream().mapToLong(Shares::hash).toArray();
+      entryHashes = hashes;
+    }
     int best = 0;
     double bestScore = -1;
     for (int i = 0; i < hashes.length; i++) {

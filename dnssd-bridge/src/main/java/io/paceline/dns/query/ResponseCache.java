@@ -154,7 +154,8 @@ public final class ResponseCache {
       return new ResponseTemplate(response, blocks);
     }
     Entry entry = new Entry(query, response, blocks, dependency, catalog, nowEpochMillis);
-    if (entry.sizeBytes <= heap.limit() / 16) {
+    // A large entry evicts many small ones, but it also costs as much to compute as all of them.
+    if (entry.sizeBytes <= heap.limit() / 2) {
       put(entry);
     }
     return entry;

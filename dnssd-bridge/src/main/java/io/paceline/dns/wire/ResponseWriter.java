@@ -36,6 +36,9 @@ public final class ResponseWriter {
    */
   private byte[] copy = new byte[512];
 
+  /** The {@link #copy}, or the blocks themselves if a response needs only a few of them. */
+  private byte[] source = copy;
+
   /** The answer at which this client's subset begins, and how many of them have a weight. */
   private int from;
 
@@ -203,17 +206,21 @@ public final class ResponseWriter {
     answers = 0;
     authorities = 0;
     additionals = 0;
-    int bytes = blocks.bytes.length;
-    if (copy.length < bytes) {
-      copy = new byte[bytes];
-    }
-    System.arraycopy(blocks.bytes, 0, copy, 0, bytes);
+    source = 2 * count < blocks.answers ? blocks.bytes : copyOf(blocks.bytes);
     if (offsets.length < blocks.count()) {
       offsets = new int[blocks.count()];
     }
     truncated =
         !writeAnswers(blocks, out, start, end, count, first, step)
             || !writeAuthorities(blocks, out, start, end);
+  }
+
+  private byte[] copyOf(byte[] bytes) {
+    if (copy.length < bytes.length) {
+      copy = new byte[bytes.length];
+    }
+    System.arraycopy(bytes, 0, copy, 0, bytes.length);
+    return copy;
   }
 
   public int answers() {
@@ -312,7 +319,7 @@ public final class ResponseWriter {
     if (pointer > POINTER_MAX) {
       return appendUncompressed(blocks, block, out, end);
     }
-    out.write(copy, from, length);
+    out.write(source, from, length);
     for (; open < openEnd; open++) {
       out.setU16(at + blocks.openAt(open), POINTER | pointer);
     }

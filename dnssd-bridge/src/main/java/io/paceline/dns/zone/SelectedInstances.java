@@ -10,7 +10,6 @@ import io.paceline.catalog.eligibility.Selector;
 import io.paceline.catalog.eligibility.Shares;
 import io.paceline.dns.config.ResponseConfig;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -70,11 +69,12 @@ record SelectedInstances(
     return entries.isEmpty();
   }
 
+  /** Returns the indexes in the order of the hashes. A key has the hash above the index. */
   private static int[] order(List<ServiceEntry> entries) {
     return IntStream.range(0, entries.size())
-        .boxed()
-        .sorted(Comparator.comparingInt(i -> hash(entries.get(i))))
-        .mapToInt(Integer::intValue)
+        .mapToLong(i -> (long) hash(entries.get(i)) << Integer.SIZE | i)
+        .sorted()
+        .mapToInt(key -> (int) key)
         .toArray();
   }
 

@@ -76,14 +76,19 @@ public final class ServiceRecords implements NameRecords {
    * with the sum of their weights.
    */
   private RecordSet addressesOrAlias(int type) {
-    Map<Record, Integer> sums = new LinkedHashMap<>();
+    // Records are poor keys: dnsjava encodes them for each hash, and neighbouring addresses
+    // collide.
+    Map<IpAddress, Integer> sums = new LinkedHashMap<>();
     for (int i = 0; i < entries.size(); i++) {
       IpAddress ip = IpAddress.parse(address(entries.get(i), type));
       if (ip != null && ip.type() == type) {
-        sums.merge(ip.record(lookup.name(), ttl), weights.get(i), ServiceRecords::sum);
+        sums.merge(ip, weights.get(i), ServiceRecords::sum);
       }
     }
-    return sums.isEmpty() ? RecordSet.of(alias()) : weighted(sums, List.of());
+    List<Record> records = sums.keySet().stream().map(ip -> ip.record(lookup.name(), ttl)).toList();
+    return sums.isEmpty()
+        ? RecordSet.of(alias())
+        : new RecordSet(records, List.copyOf(sums.values()), List.of());
   }
 
   /**
@@ -127,13 +132,15 @@ public final class ServiceRecords implements NameRecords {
   }
 
   private RecordSet srvRecords() {
-    Map<Record, Integer> records = new LinkedHashMap<>();
+    List<Record> records = new ArrayList<>();
+    List<Integer> srvWeights = new ArrayList<>();
     Set<Record> addresses = new LinkedHashSet<>();
     for (Server server : onePerEndpoint(servers())) {
-      records.put(server.srv(), server.srv().getWeight());
+      records.add(server.srv());
+      srvWeights.add(server.srv().getWeight());
       addresses.addAll(hosts.addresses(server.srv().getTarget(), server.entry()));
     }
-    return weighted(records, List.copyOf(addresses));
+    return new RecordSet(records, srvWeights, List.copyOf(addresses));
   }
 
   /**
@@ -150,7 +157,7 @@ public final class ServiceRecords implements NameRecords {
           ServiceTxt.of(server.srv(), server.entry().instance(), settings.txtTagsAndMeta());
       records.putIfAbsent(txt, server.srv().getWeight());
     }
-    return weighted(records, List.of());
+    return new RecordSet(List.copyOf(records.keySet()), List.copyOf(records.values()), List.of());
   }
 
   /** The instances that a legal name leads to. */
@@ -174,10 +181,6 @@ public final class ServiceRecords implements NameRecords {
     Map<Endpoint, Server> first = new LinkedHashMap<>();
     servers.forEach(server -> first.putIfAbsent(server.endpoint(), server));
     return List.copyOf(first.values());
-  }
-
-  private static RecordSet weighted(Map<Record, Integer> weights, List<Record> additional) {
-    return new RecordSet(List.copyOf(weights.keySet()), List.copyOf(weights.values()), additional);
   }
 
   /** An instance with its SRV record. */

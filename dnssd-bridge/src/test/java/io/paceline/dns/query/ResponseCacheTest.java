@@ -252,6 +252,20 @@ class ResponseCacheTest {
     assertThat(cache.bytes()).isGreaterThan(10_000);
   }
 
+  @Test
+  void response_of_a_large_service_is_cached_although_it_fills_a_third_of_the_cache() {
+    var cache = new ResponseCache(new HeapBudget().open(HeapShare.DNS_CACHE, 60_000));
+    for (int i = 0; i < 200; i++) {
+      catalog.instance(at("web", i));
+    }
+
+    put(cache, "web.service.consul", Type.SRV);
+
+    assertThat(cache.find(parsed("web.service.consul", Type.SRV), catalog.snapshot(), 0))
+        .isNotNull();
+    assertThat(cache.bytes()).isGreaterThan(20_000);
+  }
+
   private void put(ResponseCache cache, String name, int type) {
     DnsQuery query = parsed(name, type);
     var question =

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * at once after a change. Thread-safe.
  */
 final class HttpResponseCache {
-  static final int BYTES_MAX = 2 << 20;
+  /**
+   * Grows with the heap, as the catalog does: a response that does not fit is built for each read.
+   */
+  static final int BYTES_MAX =
+      (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
 
   private static final int HEADER_BYTES = 500;
 

@@ -61,7 +61,7 @@ final class AgentDaemon implements MemberDaemon {
     return new HealthQuery(http).find(service);
   }
 
-  /** With an empty result: large ones would fill the cache of responses, which may keep 2 MiB. */
+  /** With an empty result: large ones would fill the cache of responses, which keeps some MiB. */
   @Override
   public void touch(String service) throws IOException {
     http.get("/v1/health/service/" + service + "?tag=none");
