@@ -2,35 +2,48 @@ package io.paceline.simulator;
 
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what the nodes of a simulation send. Not thread-safe. */
 public final class Traffic {
   /** A compound packet has a header of this size, and a length of this size for each part. */
   private static final int FRAMING_BYTES = 2;
 
-  private final StreamCodec streams = new StreamCodec(WireOptions.plain().withCompress(false));
+  private final StreamCodec streams;
+  private final @Nullable PacketCodec compressor;
   private final Predicate<VirtualNode> senders;
   private long packets;
   private long streamMessages;
   private long streamsOpened;
   private long bytes;
 
-  private Traffic(Predicate<VirtualNode> senders) {
+  private Traffic(Predicate<VirtualNode> senders, boolean compressed) {
+    this.streams = new StreamCodec(WireOptions.plain().withCompress(compressed));
+    this.compressor = compressed ? new PacketCodec(WireOptions.plain()) : null;
     this.senders = senders;
   }
 
-  /** Counts from now on, which slows the simulation down. */
+  /** Counts from now on, without compression. That slows the simulation down. */
   public static Traffic of(Simulation simulation) {
     return of(simulation, node -> true);
   }
 
   /** Counts only what some nodes send. */
   public static Traffic of(Simulation simulation, Predicate<VirtualNode> senders) {
-    Traffic traffic = new Traffic(senders);
+    return attach(simulation, new Traffic(senders, false));
+  }
+
+  /** Counts the bytes after the compression that members apply by default. That is much slower. */
+  public static Traffic compressed(Simulation simulation, Predicate<VirtualNode> senders) {
+    return attach(simulation, new Traffic(senders, true));
+  }
+
+  private static Traffic attach(Simulation simulation, Traffic traffic) {
     simulation.network().meters().add(traffic);
     return traffic;
   }
@@ -50,10 +63,7 @@ public final class Traffic {
     return streamMessages;
   }
 
-  /**
-   * The size of both, without compression, checksums, encryption and the headers of IP, UDP and
-   * TCP.
-   */
+  /** The size of both, without checksums, encryption and the headers of IP, UDP and TCP. */
   public long bytes() {
     return bytes;
   }
@@ -63,6 +73,10 @@ public final class Traffic {
       return;
     }
     packets++;
+    if (compressor != null) {
+      bytes += compressor.encode(parts, false).length;
+      return;
+    }
     bytes += parts.size() == 1 ? 0 : FRAMING_BYTES * (1L + parts.size());
     for (Message part : parts) {
       bytes += MessageCodec.encodedBytes(part);

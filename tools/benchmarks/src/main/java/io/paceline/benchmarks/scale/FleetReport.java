@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Prints the figures of docs/explanation/scale.md. See {@code tools/benchmarks/scale/fleet}. */
 public final class FleetReport {
@@ -30,11 +31,13 @@ public final class FleetReport {
             case "memory" -> memory(size);
             case "chart" -> chart(size);
             case "rollout" -> text(new FleetRun(SEED, size).rollout(1));
+            case "triple" -> text(new FleetRun(SEED, size).rollout(3));
             case "sockets" -> text(SocketRollout.run(size));
             case "drain" ->
                 "the owner sent "
                     + number(new FleetRun(SEED, size).drainBytes(30) / 1e6, 2)
                     + " MB";
+            case "burst" -> new FleetRun(SEED, 10).burstBytes(size) + " bytes for each change";
             case "former" ->
                 number(new FleetRun(SEED, 5).idleGrowth(size), 2) + " times the idle traffic";
             case "change" ->
@@ -90,12 +93,16 @@ public final class FleetReport {
   }
 
   private static String text(FleetRun.Rollout rollout) {
-    return "%d recorded as failed; slowest stop %s s; views equal after %s s; each sent %s MB"
+    OptionalLong compressed = rollout.compressedBytesPerMember();
+    return "%d recorded as failed; slowest stop %s s; views equal after %s s; each sent %s MB%s"
         .formatted(
             rollout.failed(),
             seconds(rollout.slowestStop()),
             seconds(rollout.converged()),
-            number(rollout.bytesPerMember() / 1e6, 2));
+            number(rollout.bytesPerMember() / 1e6, 2),
+            compressed.isEmpty()
+                ? ""
+                : ", or " + number(compressed.getAsLong() / 1e6, 2) + " MB compressed");
   }
 
   private static String seconds(Duration time) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,7 +74,11 @@ final class SocketRollout {
     Duration converged = Duration.ofNanos(System.nanoTime() - start);
     long bytes = (after.join() - before) / staying.size();
     return new FleetRun.Rollout(
-        failed.size(), Duration.ofNanos(stopped.join() - start), converged, bytes);
+        failed.size(),
+        Duration.ofNanos(stopped.join() - start),
+        converged,
+        bytes,
+        OptionalLong.empty());
   }
 
   /** Compression is off, because the simulator counts the bytes before it. */

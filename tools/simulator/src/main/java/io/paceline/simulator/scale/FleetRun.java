@@ -18,8 +18,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -44,9 +45,14 @@ public final class FleetRun {
    * @param slowestStop the longest drain and leave
    * @param converged the time until all views had exactly the new members and their instances
    * @param bytesPerMember what was sent in the {@link #WINDOW}, divided by the cluster's size
+   * @param compressedBytesPerMember the same after compression, estimated from every tenth member
    */
   public record Rollout(
-      int failed, Duration slowestStop, Duration converged, long bytesPerMember) {}
+      int failed,
+      Duration slowestStop,
+      Duration converged,
+      long bytesPerMember,
+      OptionalLong compressedBytesPerMember) {}
 
   private final Simulation simulation;
   private final List<VirtualNode> first;
@@ -70,10 +76,11 @@ public final class FleetRun {
 
     Stops stops = new Stops();
     simulation.watch(stops);
-    Traffic traffic = Traffic.of(simulation);
-    AtomicLong bytes = new AtomicLong();
-    simulation.schedule(WINDOW, () -> bytes.set(traffic.bytes()));
     Duration start = simulation.now();
+    Duration end = start.plus(WINDOW);
+    Predicate<VirtualNode> inWindow = node -> simulation.now().compareTo(end) < 0;
+    Traffic traffic = Traffic.of(simulation, inWindow);
+    Traffic sample = Traffic.compressed(simulation, inWindow.and(node -> node.index() % 10 == 0));
     for (VirtualNode node : old) {
       register(join(first.get(old.size() + node.index())), instancesEach);
       drain(node);
@@ -89,7 +96,11 @@ public final class FleetRun {
     Duration converged = simulation.now().minus(start);
     simulation.run(WINDOW); // a suspicion may still expire
     return new Rollout(
-        stops.failed.size(), stops.last.minus(start), converged, bytes.get() / first.size());
+        stops.failed.size(),
+        stops.last.minus(start),
+        converged,
+        traffic.bytes() / first.size(),
+        OptionalLong.of(10 * sample.bytes() / first.size()));
   }
 
   /** Returns the bytes that an owner sends until all members have acknowledged its drain. */
@@ -114,6 +125,26 @@ public final class FleetRun {
       throw new InvariantViolation("the drain was not acknowledged: " + outcomes);
     }
     return traffic.bytes();
+  }
+
+  /** Returns what each member sends for each change, if one owner adds and removes many at once. */
+  public long burstBytes(int instances) {
+    VirtualNode owner = first.get(0);
+    simulation.run(SETTLE);
+    Traffic traffic = Traffic.of(simulation);
+    register(owner, instances);
+    settle();
+    List.copyOf(owner.services()).forEach(it -> owner.command(new Command.Deregister(it.id())));
+    settle();
+    return traffic.bytes() / first.size() / (2L * instances);
+  }
+
+  private void settle() {
+    simulation.run(SETTLE);
+    Agreement agreement = new Agreement(simulation);
+    if (!agreement.holds()) {
+      throw new InvariantViolation("the views differ: " + agreement.difference());
+    }
   }
 
   /** Returns the factor by which idle traffic has grown, 15 minutes after members came and left. */
