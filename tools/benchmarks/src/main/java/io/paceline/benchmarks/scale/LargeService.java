@@ -24,7 +24,7 @@ import org.xbill.DNS.Type;
 
 /** Measures one change of a service, together with the next choice and the next DNS response. */
 final class LargeService {
-  private static final int CHANGES = 200;
+  private static final int CHANGES = 1_000;
 
   private LargeService() {}
 
