@@ -1,0 +1,105 @@
+package io.paceline.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.Weights;
+import io.paceline.gossip.wire.WireFormatException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages and files that each release wrote, and that every later version must read. They are
+ * in {@code src/test/releases/VERSION}, and {@code -Dpaceline.freeze=VERSION} writes that folder.
+ *
+ * <p>Never change the files or the samples of a published release. To cover a new field or message,
+ * append a sample: a file has one line for each sample that existed at its release.
+ */
+public final class ReleasedData {
+  /** An instance in which every field differs from its default. */
+  public static final ServiceInstance INSTANCE =
+      ServiceInstance.builder("web")
+          .id("w1")
+          .node("n1")
+          .address("10.0.0.9")
+          .port(8080)
+          .taggedAddresses(Map.of("wan", HostAndPort.parse("192.0.2.9", 80)))
+          .transport(Transport.UDP)
+          .tags("v1", "blue")
+          .enableTagOverride(true)
+          .attributes(Map.of("path", "/cart"))
+          .meta(Map.of("team", "shop"))
+          .weights(Weights.of(5, 2))
+          .zone("east-1")
+          .drainingUntil(Instant.ofEpochSecond(1_800_000_060))
+          .warmUp(Duration.ofSeconds(3))
+          .startedAt(Instant.ofEpochSecond(1_800_000_000))
+          .putCheck(
+              CheckReport.builder("c1", HealthStatus.WARNING)
+                  .name("alive")
+                  .type("ttl")
+                  .notes("a note")
+                  .output("slow")
+                  .definition("{}")
+                  .build())
+          .build();
+
+  private static final Path RELEASES = Path.of("src/test/releases");
+  private static final HexFormat HEX = HexFormat.of();
+
+  /** Writes a file or a directory with the current code. */
+  public interface SampleWriter {
+    void write(Path path) throws IOException;
+  }
+
+  /** Decodes a message with the current code. */
+  public interface SampleDecoder {
+    @Nullable Object decode(Bytes message) throws WireFormatException;
+  }
+
+  private ReleasedData() {}
+
+  /** Returns the file or directory of this name from each release that has one. */
+  public static List<Path> ofEachRelease(String name, SampleWriter writer) throws IOException {
+    String version = System.getProperty("paceline.freeze");
+    if (version != null) {
+      writer.write(Files.createDirectories(RELEASES.resolve(version)).resolve(name));
+    }
+    try (Stream<Path> releases = Files.list(RELEASES)) {
+      List<Path> paths = releases.map(each -> each.resolve(name)).filter(Files::exists).toList();
+      assertThat(paths).as("releases with %s", name).isNotEmpty();
+      return paths;
+    }
+  }
+
+  /** Asserts that the samples, as each release encoded them, still decode to the same values. */
+  public static <T> void assertDecodes(
+      String name, List<T> samples, Function<T, Bytes> encoder, SampleDecoder decoder)
+      throws IOException, WireFormatException {
+    List<String> current =
+        samples.stream().map(encoder).map(Bytes::toByteArray).map(HEX::formatHex).toList();
+    for (Path file : ofEachRelease(name + ".hex", path -> Files.write(path, current))) {
+      List<String> lines = Files.readAllLines(file);
+      assertThat(lines).as("%s", file).hasSizeBetween(1, samples.size());
+      for (int i = 0; i < lines.size(); i++) {
+        assertThat(decoder.decode(Bytes.wrap(HEX.parseHex(lines.get(i)))))
+            .as("%s, line %d", file, i + 1)
+            .isEqualTo(samples.get(i));
+      }
+    }
+  }
+}

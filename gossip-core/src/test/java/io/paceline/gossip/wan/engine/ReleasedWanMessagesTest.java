@@ -1,0 +1,85 @@
+package io.paceline.gossip.wan.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Suspicion;
+import io.paceline.gossip.ReleasedData;
+import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
+import io.paceline.gossip.wan.engine.WanMessage.Refusal;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The part of {@link ReleasedData} that gateways exchange and store. */
+class ReleasedWanMessagesTest {
+  private static final TopicName WEB = new TopicName("west", "web", "east");
+  private static final Gateway GATEWAY =
+      new Gateway(-5, "n1", HostAndPort.parse("192.0.2.1", 8302));
+  private static final PoolInfo POOL =
+      new PoolInfo(77, 12, List.of(GATEWAY), true, List.of("east"), List.of("south"));
+  private static final Route ROUTE =
+      new Route("west", List.of(new Hop(-5, "west")), 2_000, 3_000, false, POOL);
+
+  @Test
+  void decodes_the_messages_of_every_release() throws Exception {
+    List<WanMessage> samples =
+        List.of(
+            new Hello("n1", 42, true, ROUTE, new FailoverPolicy(60_000_000_000L, List.of("east"))),
+            new Refusal("a reason"),
+            new Heartbeat(true, 1_000, 2_000),
+            ROUTE,
+            ROUTE.withdrawn(4_000, true),
+            new Subscribe(WEB, 7, true, -9),
+            new Unsubscribe(WEB),
+            new Update(WEB, 7, true, false, 5_000, Map.of("n1\nw1", Bytes.utf8("entry"))),
+            new EndOfRoutes(),
+            new Identity(77));
+    assertThat(samples)
+        .<Class<?>>extracting(Object::getClass)
+        .contains(WanMessage.class.getPermittedSubclasses());
+    ReleasedData.assertDecodes("wan", samples, WanCodec::encode, WanCodec::decode);
+  }
+
+  @Test
+  void decodes_the_entries_of_every_release() throws Exception {
+    NodeEntry node =
+        NodeEntry.builder("n1", "10.0.0.1", "west")
+            .meta(Map.of("rack", "7"))
+            .taggedAddresses(Map.of("wan", "192.0.2.1"))
+            .build();
+    ReleasedData.assertDecodes(
+        "wan-entries",
+        List.of(ServiceEntry.of(ReleasedData.INSTANCE, node, Suspicion.SUSPECTED)),
+        EntryCodec::encode,
+        value -> EntryCodec.decode(WEB, "n1\nw1", value));
+  }
+
+  @Test
+  void restores_the_datacenters_that_every_release_stored() throws IOException {
+    WanMemory sample = new WanMemory(77, List.of(ROUTE), Map.of("west", Set.of("web")));
+    for (Path file :
+        ReleasedData.ofEachRelease("wan-memory.txt", path -> Files.write(path, sample.lines()))) {
+      WanMemory restored = WanMemory.restore(Files.readAllLines(file), 0, new Random(0));
+      assertThat(restored.hasContentOf(sample)).as("%s", file).isTrue();
+    }
+  }
+}
