@@ -34,12 +34,12 @@ final class AvahiLink implements AutoCloseable {
 
   AvahiLink() throws IOException {}
 
-  /** Starts Avahi, and a peer that takes the commands of {@link MdnsPeer}. */
-  void open(Class<?> peerClass, Path peerLog) throws IOException {
+  /** Starts Avahi, and an {@link MdnsPeer}. */
+  void open(Path peerLog) throws IOException {
     connect();
     peer =
         peerHost.start(
-            new ProcessBuilder(IsolatedHost.java(peerClass)).redirectError(peerLog.toFile()));
+            new ProcessBuilder(IsolatedHost.java(MdnsPeer.class)).redirectError(peerLog.toFile()));
     avahi = startAvahi(avahiHost, "avahihost");
   }
 

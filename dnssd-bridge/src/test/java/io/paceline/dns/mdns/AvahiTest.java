@@ -43,7 +43,7 @@ class AvahiTest {
   void open(@TempDir Path folder) throws IOException {
     peerLog = folder.resolve("peer.log");
     link = new AvahiLink();
-    link.open(MdnsPeer.class, peerLog);
+    link.open(peerLog);
     link.command("start", "_ipp._tcp", "_web._tcp", "_db._tcp");
     link.command("register", "Shop", "8080", "eu");
   }

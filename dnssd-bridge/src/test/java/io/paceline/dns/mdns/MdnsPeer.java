@@ -17,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A Paceline member with the bridge, as a process on an {@link AvahiLink}. */
@@ -30,16 +29,12 @@ final class MdnsPeer {
     node = GossipNode.start(GossipConfig.lan("peer").bind(loopback).build());
   }
 
-  public static void main(String[] args) throws IOException {
-    serve(new MdnsPeer()::execute);
-  }
-
   /** Answers each line of the standard input, whose words are separated by tabs, with one line. */
-  static void serve(Function<List<String>, Object> commands) {
+  public static void main(String[] args) throws IOException {
+    MdnsPeer peer = new MdnsPeer();
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
         .lines()
-        .map(
-            line -> line.equals("heap") ? heapKib() : commands.apply(List.of(line.split("\t", -1))))
+        .map(line -> line.equals("heap") ? heapKib() : peer.execute(List.of(line.split("\t", -1))))
         .forEach(System.out::println);
     System.exit(0);
   }
