@@ -68,7 +68,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Stamped on every archive entry, so that two builds of one commit are equal byte for byte. A release sets it. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The project's public address: deploy/central/release sets it. -->
+    <!-- The project's public address: deploy/release/build sets it. -->
     <paceline.url />
 
     <!-- The last release that runs on JDK 17. -->
@@ -749,7 +749,7 @@
     </profile>
 
     <profile>
-      <!-- For deploy/central/release: adds sources, Javadoc and a bill of materials, and signs everything. -->
+      <!-- For deploy/release/build: adds sources, Javadoc and a bill of materials, and signs everything. -->
       <id>release</id>
       <build>
         <plugins>

@@ -32,7 +32,7 @@
   </scm>
 
   <properties>
-    <!-- The project's public address: deploy/central/release sets it. -->
+    <!-- The project's public address: deploy/release/build sets it. -->
     <paceline.url />
   </properties>
 

@@ -34,7 +34,11 @@ final class Shell implements AutoCloseable {
     }
 
     String awaitExit(int status) throws IOException {
-      await().atMost(TIME_MAX).until(() -> !process.isAlive());
+      return awaitExit(status, TIME_MAX);
+    }
+
+    String awaitExit(int status, Duration timeMax) throws IOException {
+      await().atMost(timeMax).until(() -> !process.isAlive());
       assertThat(process.exitValue()).as(output()).isEqualTo(status);
       return output();
     }
