@@ -72,6 +72,8 @@ final class PacketSizes {
           : socket.getIntOpt(IPPROTO_IPV6, IPV6_MTU) - IPV6_HEADERS_BYTES;
     } catch (IOException e) {
       return 0; // no route: the response will not leave, whatever its size
+    } catch (ChannelException e) {
+      return 0; // an emulator such as QEMU lacks these options
     } finally {
       close(socket);
     }

@@ -3,6 +3,7 @@ package io.paceline.dns.server;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -153,7 +154,7 @@ public final class Listeners {
     if (wanted.getAddress().isAnyLocalAddress()) {
       var sockets =
           new WildcardSockets(loops.get(0), each -> bindUdp(new InetSocketAddress(each, port)));
-      opened.add(bind(wildcard(sockets, address.getAddress()), address, Transport.UDP));
+      opened.add(bindWildcard(sockets, address));
       sockets.open();
       return;
     }
@@ -195,11 +196,19 @@ public final class Listeners {
   }
 
   /** Netty reports a datagram's destination address only when it reads one datagram per call. */
-  private Bootstrap wildcard(WildcardSockets sockets, InetAddress address) {
-    Bootstrap bootstrap = datagrams(loops.get(0), address, sockets);
-    return transport.isEpoll()
-        ? bootstrap.option(EpollChannelOption.IP_RECVORIGDSTADDR, true)
-        : bootstrap;
+  private Channel bindWildcard(WildcardSockets sockets, InetSocketAddress address)
+      throws BindException {
+    Bootstrap bootstrap = datagrams(loops.get(0), address.getAddress(), sockets);
+    Channel channel = bind(bootstrap, address, Transport.UDP);
+    if (transport.isEpoll()) {
+      try {
+        channel.config().setOption(EpollChannelOption.IP_RECVORIGDSTADDR, true);
+      } catch (ChannelException e) {
+        // An emulator such as QEMU lacks the option. As with NIO, the server then answers only at
+        // the addresses that an interface lists.
+      }
+    }
+    return channel;
   }
 
   /**
