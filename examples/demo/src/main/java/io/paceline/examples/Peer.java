@@ -20,7 +20,7 @@ final class Peer implements AutoCloseable {
   private static final Pattern BANNER =
       Pattern.compile(
           "(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP ([^\\s,]+)(?:, WAN \\S+:(\\d+))?");
-  private static final int MILLIS_MAX = 10_000;
+  private static final int MILLIS_MAX = 60_000;
 
   private final Process process;
   private final String gossip;
