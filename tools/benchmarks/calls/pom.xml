@@ -74,6 +74,10 @@
       <artifactId>jdk-http-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>okhttp-interceptor</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only so that its jar is built first: the agents run from it. -->
       <groupId>io.paceline</groupId>
       <artifactId>sidecar</artifactId>

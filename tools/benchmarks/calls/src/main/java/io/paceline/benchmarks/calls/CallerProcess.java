@@ -48,6 +48,20 @@ record CallerProcess(ChildProcess process, CallLog log) {
     }
   }
 
+  /** Waits until the caller keeps its rate without a failure. Cold JVMs on a busy machine do not. */
+  void awaitSteady(Load load) {
+    process.await(
+        "a steady rate",
+        () -> {
+          int size = log.size();
+          long from = System.nanoTime();
+          Thread.sleep(WARM_UP.toMillis());
+          List<Call> calls = log.after(size);
+          long ended = calls.stream().filter(call -> call.beganNanos() > from).count();
+          return ended > 0.97 * load.rate * WARM_UP.toSeconds() && calls.stream().noneMatch(Call::failed);
+        });
+  }
+
   void awaitResponseFrom(int port) throws Exception {
     awaitCall("a response from " + port, call -> !call.failed() && call.endedAt(port));
   }

@@ -1,5 +1,7 @@
 package io.paceline.benchmarks.calls;
 
+import static io.paceline.benchmarks.calls.Contestant.HAPROXY_NO_KEEP_ALIVE;
+import static io.paceline.benchmarks.calls.Contestant.PACELINE_NO_KEEP_ALIVE;
 import static io.paceline.benchmarks.calls.Contestant.CONSUL;
 import static io.paceline.benchmarks.calls.Contestant.CONSUL_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.EUREKA;
@@ -11,6 +13,7 @@ import static io.paceline.benchmarks.calls.Contestant.JGROUPS;
 import static io.paceline.benchmarks.calls.Contestant.PACELINE;
 import static io.paceline.benchmarks.calls.Contestant.SERF;
 
+import io.paceline.benchmarks.calls.OrdersDeployment.Stack;
 import io.paceline.benchmarks.calls.PacelineCrashes.Victim;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +37,9 @@ public final class CallsBenchmark implements Callable<Integer> {
   enum Trial {
     CRASH(PACELINE, HAZELCAST, JGROUPS, SERF),
     AGENT(PACELINE),
-    FAULTS(PACELINE, EUREKA, EUREKA_TUNED, CONSUL, CONSUL_TUNED, HAPROXY, HAPROXY_TUNED),
-    BAD(PACELINE, CONSUL_TUNED, HAPROXY_TUNED),
+    FAULTS(PACELINE, PACELINE_NO_KEEP_ALIVE, EUREKA, EUREKA_TUNED, CONSUL, CONSUL_TUNED, HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE),
+    OVERLAP(PACELINE),
+    BAD(PACELINE, CONSUL_TUNED, HAPROXY_NO_KEEP_ALIVE),
     ROLLING(PACELINE);
 
     private final List<Contestant> systems;
@@ -45,10 +49,7 @@ public final class CallsBenchmark implements Callable<Integer> {
     }
   }
 
-  /** Of each client. On two cores, the CPU limits the rate before this does. */
-  private static final int ROLLING_RATE = 2_000;
-
-  @Option(names = "--rows", split = ",", description = "crash, agent, faults, bad, rolling")
+  @Option(names = "--rows", split = ",", description = "crash, agent, faults, overlap, bad, rolling")
   Set<Trial> trials = EnumSet.allOf(Trial.class);
 
   @Option(
@@ -56,7 +57,7 @@ public final class CallsBenchmark implements Callable<Integer> {
       split = ",",
       description =
           "paceline, hazelcast, jgroups, serf, eureka, eureka_tuned, consul, consul_tuned,"
-              + " haproxy, haproxy_tuned")
+              + " haproxy, haproxy_tuned, haproxy_no_keep_alive, paceline_no_keep_alive")
   Set<Contestant> systems = EnumSet.allOf(Contestant.class);
 
   @Option(names = "--kills", description = "of embedded members")
@@ -74,6 +75,9 @@ public final class CallsBenchmark implements Callable<Integer> {
   @Option(names = "--rival-rounds", description = "of seven faults each, for each rival")
   int rivalRounds = 1;
 
+  @Option(names = "--faults", description = "that overlap")
+  int overlappingFaults = 40;
+
   @Option(
       names = "--seed",
       description = "of the faults",
@@ -82,6 +86,9 @@ public final class CallsBenchmark implements Callable<Integer> {
 
   @Option(names = "--restarts", description = "in the rolling restart")
   int restarts = 24;
+
+  @Option(names = "--rolling-rate", description = "calls per second of each of its four clients")
+  int rollingRate = 2_000;
 
   @Option(names = "--help", usageHelp = true, hidden = true)
   boolean help;
@@ -129,6 +136,7 @@ public final class CallsBenchmark implements Callable<Integer> {
         case CRASH -> crash(system, group);
         case AGENT -> agent(group);
         case FAULTS -> faults(system, group);
+        case OVERLAP -> overlap(system, group);
         case BAD -> bad(system, group);
         case ROLLING -> rolling(group);
       }
@@ -165,7 +173,7 @@ public final class CallsBenchmark implements Callable<Integer> {
   private void faults(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
       OrdersDeployment deployment =
-          new OrdersDeployment(system, FaultTrial.INSTANCES, network, group, programs);
+          new OrdersDeployment(system, Stack.SPRING, FaultTrial.INSTANCES, network, group, programs);
       FaultTrial.Result result =
           new FaultTrial(deployment, network, seed).run(system == PACELINE ? rounds : rivalRounds);
       for (FaultTrial.Fault fault : result.faults()) {
@@ -176,17 +184,27 @@ public final class CallsBenchmark implements Callable<Integer> {
     }
   }
 
+  private void overlap(Contestant system, ProcessGroup group) throws Exception {
+    try (RoutedNetwork network = new RoutedNetwork()) {
+      OrdersDeployment deployment =
+          new OrdersDeployment(system, Stack.PLAIN, FaultTrial.INSTANCES, network, group, programs);
+      OverlapTrial.Result result = new OverlapTrial(deployment, network, seed).run(overlappingFaults);
+      System.err.print(CallsReport.details(result.calls()));
+      faultReport.add(system, result);
+    }
+  }
+
   private void bad(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
       OrdersDeployment deployment =
-          new OrdersDeployment(system, BadInstanceTrial.INSTANCES, network, group, programs);
+          new OrdersDeployment(system, Stack.SPRING, BadInstanceTrial.INSTANCES, network, group, programs);
       faultReport.add(system, BadInstanceTrial.run(deployment));
     }
   }
 
   private void rolling(ProcessGroup group) throws Exception {
     RollingRestart.Result result =
-        RollingRestart.start(group, programs, ROLLING_RATE).run(restarts);
+        RollingRestart.start(group, programs, rollingRate).run(restarts);
     System.err.print(CallsReport.details(result.calls()));
     report.addRestarts(PACELINE, result);
   }

@@ -11,6 +11,7 @@ import java.util.Objects;
 @SuppressWarnings("ImmutableEnumChecker") // List.of
 enum Contestant {
   PACELINE("Paceline"),
+  PACELINE_NO_KEEP_ALIVE("Paceline, no keep-alive", "paceline-no-keep-alive.properties"),
   HAZELCAST("Hazelcast"),
   JGROUPS("JGroups"),
   SERF("serf"),
@@ -19,7 +20,8 @@ enum Contestant {
   CONSUL("Consul"),
   CONSUL_TUNED("Consul, tuned", "spring-tuned.properties", "consul-tuned.properties"),
   HAPROXY("HAProxy"),
-  HAPROXY_TUNED("HAProxy, tuned", "haproxy-tuned.cfg", "haproxy-tuned.properties");
+  HAPROXY_TUNED("HAProxy, tuned", "haproxy-tuned.cfg", "haproxy-tuned.properties"),
+  HAPROXY_NO_KEEP_ALIVE("HAProxy, tuned, no keep-alive", "haproxy-tuned.cfg", "haproxy-no-keep-alive.cfg", "haproxy-tuned.properties");
 
   private final String label;
   private final List<String> tuningFiles;
@@ -31,6 +33,11 @@ enum Contestant {
 
   String label() {
     return label;
+  }
+
+  /** Returns whether a proxy hides from the caller which instances a call has tried. */
+  boolean hidesAttempts() {
+    return this == HAPROXY || this == HAPROXY_TUNED || this == HAPROXY_NO_KEEP_ALIVE;
   }
 
   /** Returns the settings in the tuning files whose names end with this text, one for each line. */

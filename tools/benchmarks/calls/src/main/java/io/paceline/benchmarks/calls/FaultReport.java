@@ -15,10 +15,15 @@ import java.util.function.Predicate;
 /** The tables and the chart of the trials in network namespaces. Not thread-safe. */
 final class FaultReport {
   private final Map<Contestant, FaultTrial.Result> faults = new EnumMap<>(Contestant.class);
+  private final Map<Contestant, OverlapTrial.Result> overlaps = new EnumMap<>(Contestant.class);
   private final Map<Contestant, BadInstanceTrial.Result> bad = new EnumMap<>(Contestant.class);
 
   void add(Contestant system, FaultTrial.Result result) {
     faults.put(system, result);
+  }
+
+  void add(Contestant system, OverlapTrial.Result result) {
+    overlaps.put(system, result);
   }
 
   void add(Contestant system, BadInstanceTrial.Result result) {
@@ -28,7 +33,8 @@ final class FaultReport {
   /** Returns the tables of the trials that were run, each followed by an empty line. */
   String tables() {
     return (faults.isEmpty() ? "" : losses() + "\n" + totals() + "\n" + chart() + "\n")
-        + (bad.isEmpty() ? "" : badInstance() + "\n");
+ + (overlaps.isEmpty() ? "" : overlapping() + "\n")
+ + (bad.isEmpty() ? "" : badInstance() + "\n");
   }
 
   private MarkdownTable losses() {
@@ -44,6 +50,28 @@ final class FaultReport {
           table.row(cells.toArray(String[]::new));
         });
     return table;
+  }
+
+  private MarkdownTable overlapping() {
+    List<String> headings = new ArrayList<>(List.of("", "faults", "lost calls", "executed twice"));
+    Kind.SINGLE.forEach(kind -> headings.add(kind.label()));
+    MarkdownTable table = new MarkdownTable(headings.toArray(String[]::new));
+    overlaps.forEach(
+        (system, result) -> {
+          List<String> cells = new ArrayList<>(List.of(system.label()));
+          cells.add(number(result.faults().size(), 0));
+          cells.add(lostOfAll(result.calls()));
+          cells.add(number(result.repetitions(), 0));
+          for (Kind kind : Kind.SINGLE) {
+            cells.add(meanLosses(result.faults().stream().filter(it -> it.kind() == kind).toList()));
+          }
+          table.row(cells.toArray(String[]::new));
+        });
+    return table;
+  }
+
+  private static String lostOfAll(List<Call> calls) {
+    return number((double) calls.stream().filter(Call::failed).count(), 0) + " of " + number(calls.size(), 0);
   }
 
   private static String meanLosses(List<Fault> some) {
@@ -74,21 +102,15 @@ final class FaultReport {
           table.row(
               system.label(),
               number(select(result, kind -> kind != Kind.NONE).size(), 0),
-              number((double) calls.stream().filter(Call::failed).count(), 0)
-                  + " of "
-                  + number(calls.size(), 0),
+lostOfAll(calls),
               ratioToPaceline(result),
               number(result.repetitions(), 0),
-              hidesAttempts(system) ? "" : triedVictims(select(result, Kind.HALF_SILENT::equals)),
+              system.hidesAttempts() ? "" : triedVictims(select(result, Kind.HALF_SILENT::equals)),
               number(system.tuning("").size(), 0),
               number(result.idleChecks(), 1),
               number(result.idlePackets(), 0));
         });
     return table;
-  }
-
-  private static boolean hidesAttempts(Contestant system) {
-    return system == Contestant.HAPROXY || system == Contestant.HAPROXY_TUNED;
   }
 
   private static String triedVictims(List<Fault> some) {

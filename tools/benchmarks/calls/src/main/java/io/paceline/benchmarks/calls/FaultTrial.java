@@ -39,7 +39,7 @@ final class FaultTrial {
     /** Shows the calls that the machine loses by itself. */
     NONE("no fault");
 
-    private static final int SINGLE_KINDS = 5;
+    static final List<Kind> SINGLE = List.of(KILL, STOP, FREEZE, SILENCE, PARTITION);
 
     private final String label;
 
@@ -83,6 +83,7 @@ final class FaultTrial {
 
   private final OrdersDeployment deployment;
   private final RoutedNetwork network;
+  private final FaultInjector injector;
   private final Random random;
   private final CallerProcess caller;
 
@@ -90,6 +91,7 @@ final class FaultTrial {
   FaultTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
     this.deployment = deployment;
     this.network = network;
+    this.injector = new FaultInjector(network, deployment.callerHost());
     this.random = new Random(seed);
     this.caller = deployment.startCaller("/", LOAD);
   }
@@ -115,18 +117,16 @@ final class FaultTrial {
               .toList();
       faults.add(new Fault(it.kind, it.ports, it.effectiveNanos, own));
     }
-    return withIdleTraffic(faults, calls);
+    deployment.awaitExecutions(calls);
+    return withIdleTraffic(faults);
   }
 
-  private Result withIdleTraffic(List<Fault> faults, List<Call> calls) throws Exception {
+  private Result withIdleTraffic(List<Fault> faults) throws Exception {
     ExecutionLog executions = deployment.executions();
     long checks = executions.healthChecks();
     long packets = network.packets();
     Thread.sleep(IDLE.toMillis());
     double seconds = (double) IDLE.toSeconds();
-    if (executions.calls() < calls.stream().filter(call -> !call.failed()).count()) {
-      throw new IllegalStateException("the instances have not printed every execution");
-    }
     return new Result(
         faults,
         executions.repetitions(),
@@ -140,26 +140,7 @@ final class FaultTrial {
     long from = System.nanoTime();
     Thread.sleep(500 + random.nextInt(1_000));
 
-    List<String> rules = new ArrayList<>();
-    for (var victim : victims.entrySet()) {
-      Instance instance = victim.getKey();
-      switch (victim.getValue()) {
-        case KILL -> instance.process().kill();
-        case STOP -> instance.process().terminate();
-        case FREEZE -> instance.process().signal("STOP");
-        case PARTITION ->
-            rules.addAll(RoutedNetwork.separate(deployment.callerHost(), instance.host()));
-        default -> rules.addAll(RoutedNetwork.silence(instance.host()));
-      }
-    }
-    network.add(rules);
-    long effective = System.nanoTime();
-    TimeUnit.NANOSECONDS.sleep(FAULT.toNanos());
-
-    network.remove(rules);
-    for (var victim : victims.entrySet()) {
-      repair(victim.getKey(), victim.getValue());
-    }
+    long effective = injector.inject(victims);
     for (Instance instance : deployment.instances()) {
       caller.awaitResponseFrom(instance.port());
     }
@@ -183,18 +164,9 @@ final class FaultTrial {
       victims.put(
           instance,
           kind == Kind.SEVERAL
-              ? List.of(Kind.values()).get(random.nextInt(Kind.SINGLE_KINDS))
+              ? Kind.SINGLE.get(random.nextInt(Kind.SINGLE.size()))
               : kind);
     }
     return victims;
-  }
-
-  private static void repair(Instance instance, Kind kind) throws IOException {
-    if (kind == Kind.FREEZE) {
-      instance.process().signal("CONT");
-    } else if (kind == Kind.KILL || kind == Kind.STOP) {
-      instance.process().awaitExit();
-      instance.process().startAgain();
-    }
   }
 }

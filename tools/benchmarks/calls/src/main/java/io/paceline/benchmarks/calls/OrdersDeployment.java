@@ -3,6 +3,8 @@ package io.paceline.benchmarks.calls;
 import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
+import io.paceline.benchmarks.calls.apps.PlainCaller;
+import io.paceline.benchmarks.calls.apps.PlainOrders;
 import io.paceline.benchmarks.calls.RoutedNetwork.Host;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
 import io.paceline.benchmarks.calls.apps.SpringOrders;
@@ -21,7 +23,22 @@ import java.util.List;
  */
 final class OrdersDeployment {
   /** An instance. Each has another port, by which the caller's log names it. */
-  record Instance(Host host, int port, ChildProcess process) {}
+  record Instance(Host host, int port, ChildProcess process) {
+    /** Waits until the instance is ready, and gives all its threads the normal CPU priority. */
+    Instance awaitStart() throws IOException {
+      process.awaitOutput(ProcessGroup.READY);
+      // Its exit status is ignored, because a thread may end meanwhile.
+      host.namespace().run("sh", "-c", "cd " + process.procFolder() + "/task && renice 0 -p *");
+      return this;
+    }
+  }
+
+  /** What the caller and the instances are built with. */
+  enum Stack {
+    SPRING,
+    /** OkHttp and the JDK's server; only for Paceline. */
+    PLAIN
+  }
 
   private static final int FIRST_PORT = 8081;
   private static final int PROXY_PORT = 8000;
@@ -38,6 +55,7 @@ final class OrdersDeployment {
           .formatted(PROXY_PORT);
 
   private final Contestant system;
+  private final Stack stack;
   private final ProcessGroup group;
   private final Installation programs;
   private final Host registryHost;
@@ -49,9 +67,10 @@ final class OrdersDeployment {
 
   /** Starts the system's server, if it has one, and the instances. Returns when they are ready. */
   OrdersDeployment(
-      Contestant system, int size, RoutedNetwork network, ProcessGroup group, Installation programs)
+      Contestant system, Stack stack, int size, RoutedNetwork network, ProcessGroup group, Installation programs)
       throws IOException {
     this.system = system;
+    this.stack = stack;
     this.group = group;
     this.programs = programs;
     this.registryHost = network.addHost();
@@ -77,19 +96,20 @@ final class OrdersDeployment {
     return executions;
   }
 
+  /** Waits until the instances have printed an execution for each of these calls that succeeded. */
+  void awaitExecutions(List<CallLog.Call> calls) {
+    long succeeded = calls.stream().filter(call -> !call.failed()).count();
+    instances.get(0).process().await("every execution", () -> executions.calls() >= succeeded);
+  }
+
   /** Starts a caller that sends POSTs to this path, and waits until all instances get its calls. */
   CallerProcess startCaller(String path, CallerProcess.Load load) throws Exception {
     CallLog log = new CallLog();
-    List<String> command =
-        java(
-            load.properties(),
-            List.of("-cp", classPath(), SpringCaller.class.getName()),
-            List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
-            "--caller.path=" + path,
-            properties(callerHost));
+    List<String> command = java(load.properties(), stack == Stack.SPRING ? springCaller(path) : plain(callerHost, PlainCaller.class));
     CallerProcess caller =
         new CallerProcess(group.start(callerHost.namespace(), "caller", command, log), log);
     caller.warmUp(instances.stream().map(Instance::port).toList());
+    caller.awaitSteady(load);
     return caller;
   }
 
@@ -109,15 +129,37 @@ final class OrdersDeployment {
   /** One at a time: a start that competes with seven others can miss a registry's timeouts. */
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
-    List<String> command =
-        java(
+    // On a host of its own, a starting JVM would not take CPU time from the others.
+    List<String> command = command("nice", java(stack == Stack.SPRING ? springOrders(host, port) : command(plain(host, PlainOrders.class), port)));
+    ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
+    instances.add(new Instance(host, port, process).awaitStart());
+  }
+
+  private List<String> springCaller(String path) throws IOException {
+    return
+        command(
+            
+            List.of("-cp", classPath(), SpringCaller.class.getName()),
+            List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
+            "--caller.path=" + path,
+            properties(callerHost));
+  }
+
+  private List<String> springOrders(Host host, int port) throws IOException {
+ return command(
             List.of("-cp", classPath(), SpringOrders.class.getName()),
             List.of("--spring.application.name=orders", "--server.port=" + port),
             List.of("--orders.print=true", "--orders.bad-marker=" + badMarker(port)),
             "--spring.mvc.servlet.load-on-startup=1",
             properties(host));
-    ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
-    instances.add(new Instance(host, port, process.awaitOutput(ProcessGroup.READY)));
+  }
+
+  private List<String> plain(Host host, Class<?> main) throws IOException {
+    return command("-cp", classPath(), main.getName(), host.address(), gossipKey, seeds());
+  }
+
+  private String seeds() {
+    return String.join(",", hosts.stream().map(Host::address).toList());
   }
 
   private void startServer() throws IOException {
@@ -141,7 +183,7 @@ final class OrdersDeployment {
                       "-client=" + registryHost.address(),
                       "-hcl=disable_update_check=true connect{enabled=false}"))
               .awaitOutput("New leader elected");
-      case HAPROXY, HAPROXY_TUNED ->
+      case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE ->
           start(callerHost, command(programs.haproxy, "-db", "-f", writeProxyConfig()));
       default -> {} // Paceline has no server
     }
@@ -166,7 +208,7 @@ final class OrdersDeployment {
       case EUREKA_TUNED -> programs.classPath("eureka-retry");
       case CONSUL -> programs.classPath("consul");
       case CONSUL_TUNED -> programs.classPath("consul-retry");
-      case HAPROXY, HAPROXY_TUNED -> programs.classPath("spring");
+      case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE -> programs.classPath("spring");
       default -> Installation.OWN_CLASS_PATH;
     };
   }
@@ -189,7 +231,7 @@ final class OrdersDeployment {
                   "--spring.cloud.consul.host=" + registry,
                   "--spring.cloud.consul.discovery.hostname=" + host.address(),
                   "--spring.cloud.consul.discovery.query-passing=true");
-          case HAPROXY, HAPROXY_TUNED ->
+          case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE ->
               List.of(
                   "--spring.cloud.discovery.client.simple.instances.orders[0].uri=http://127.0.0.1:"
                       + PROXY_PORT);
@@ -198,7 +240,7 @@ final class OrdersDeployment {
                   "--paceline.bind=" + host.address(),
                   "--paceline.key=" + gossipKey,
                   "--paceline.join="
-                      + String.join(",", hosts.stream().map(Host::address).toList()));
+                      + seeds());
         };
     return command(addresses, tuning());
   }

@@ -3,6 +3,7 @@ package io.paceline.benchmarks.calls.apps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ public final class CallLoad {
      */
     void call(IntConsumer ports) throws Exception;
   }
+
+  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("load.timeout", 1));
 
   /** A cold JVM needs a second for its first calls, so the rate rises over this time. */
   private static final long RAMP_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -46,11 +46,11 @@ public final class FourClients {
 
   private static CallLoad.Client jdk(ServiceCatalog catalog) {
     HttpClient client =
-        DiscoveryHttpClient.wrap(SpringCaller.httpClient(SpringCaller.TIMEOUT), catalog);
+        DiscoveryHttpClient.wrap(SpringCaller.httpClient(CallLoad.TIMEOUT), catalog);
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
             .POST(BodyPublishers.noBody())
-            .timeout(SpringCaller.TIMEOUT)
+            .timeout(CallLoad.TIMEOUT)
             .build();
     return ports -> {
       HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
@@ -68,7 +68,7 @@ public final class FourClients {
     return ports -> {
       HttpURLConnection connection = (HttpURLConnection) url.openConnection();
       connection.setRequestMethod("POST");
-      connection.setReadTimeout((int) SpringCaller.TIMEOUT.toMillis());
+      connection.setReadTimeout((int) CallLoad.TIMEOUT.toMillis());
       try (InputStream body = connection.getInputStream()) { // throws for an error status
         ports.accept(Integer.parseInt(new String(body.readAllBytes(), UTF_8)));
       }
@@ -83,7 +83,7 @@ public final class FourClients {
             .build();
     return ports -> {
       var options =
-          CallOptions.DEFAULT.withDeadlineAfter(SpringCaller.TIMEOUT.toSeconds(), SECONDS);
+          CallOptions.DEFAULT.withDeadlineAfter(CallLoad.TIMEOUT.toSeconds(), SECONDS);
       ports.accept(
           Integer.parseInt(ClientCalls.blockingUnaryCall(channel, GrpcStock.RESERVE, options, "")));
     };

@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.calls.apps;
 
+import static io.paceline.benchmarks.calls.apps.CallLoad.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 
 import java.net.http.HttpClient;
@@ -25,8 +26,6 @@ import org.springframework.web.client.RestClient;
  */
 @EnableAutoConfiguration
 public final class SpringCaller {
-  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("load.timeout", 1));
-
   private static final ThreadLocal<IntConsumer> PORTS = new ThreadLocal<>();
 
   /** The same HTTP client for every registry; otherwise its starter would choose one. */
