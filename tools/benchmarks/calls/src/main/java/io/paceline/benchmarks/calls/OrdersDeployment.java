@@ -129,8 +129,8 @@ final class OrdersDeployment {
   /** One at a time: a start that competes with seven others can miss a registry's timeouts. */
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
-    // On a host of its own, a starting JVM would not take CPU time from the others.
-    List<String> command = command("nice", java(stack == Stack.SPRING ? springOrders(host, port) : command(plain(host, PlainOrders.class), port)));
+    // Several plain instances start at once, and must not take the CPU from those that serve.
+    List<String> command = stack == Stack.SPRING ? java(springOrders(host, port)) : command("nice", java(plain(host, PlainOrders.class), port));
     ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
     instances.add(new Instance(host, port, process).awaitStart());
   }
