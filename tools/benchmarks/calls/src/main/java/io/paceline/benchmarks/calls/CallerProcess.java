@@ -48,7 +48,9 @@ record CallerProcess(ChildProcess process, CallLog log) {
     }
   }
 
-  /** Waits until the caller keeps its rate without a failure. Cold JVMs on a busy machine do not. */
+  /**
+   * Waits until the caller keeps its rate without a failure. Cold JVMs on a busy machine do not.
+   */
   void awaitSteady(Load load) {
     process.await(
         "a steady rate",
@@ -58,7 +60,8 @@ record CallerProcess(ChildProcess process, CallLog log) {
           Thread.sleep(WARM_UP.toMillis());
           List<Call> calls = log.after(size);
           long ended = calls.stream().filter(call -> call.beganNanos() > from).count();
-          return ended > 0.97 * load.rate * WARM_UP.toSeconds() && calls.stream().noneMatch(Call::failed);
+          return ended > 0.97 * load.rate * WARM_UP.toSeconds()
+              && calls.stream().noneMatch(Call::failed);
         });
   }
 

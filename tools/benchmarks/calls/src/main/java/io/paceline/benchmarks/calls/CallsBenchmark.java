@@ -1,16 +1,16 @@
 package io.paceline.benchmarks.calls;
 
-import static io.paceline.benchmarks.calls.Contestant.HAPROXY_NO_KEEP_ALIVE;
-import static io.paceline.benchmarks.calls.Contestant.PACELINE_NO_KEEP_ALIVE;
 import static io.paceline.benchmarks.calls.Contestant.CONSUL;
 import static io.paceline.benchmarks.calls.Contestant.CONSUL_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.EUREKA;
 import static io.paceline.benchmarks.calls.Contestant.EUREKA_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.HAPROXY;
+import static io.paceline.benchmarks.calls.Contestant.HAPROXY_NO_KEEP_ALIVE;
 import static io.paceline.benchmarks.calls.Contestant.HAPROXY_TUNED;
 import static io.paceline.benchmarks.calls.Contestant.HAZELCAST;
 import static io.paceline.benchmarks.calls.Contestant.JGROUPS;
 import static io.paceline.benchmarks.calls.Contestant.PACELINE;
+import static io.paceline.benchmarks.calls.Contestant.PACELINE_NO_KEEP_ALIVE;
 import static io.paceline.benchmarks.calls.Contestant.SERF;
 
 import io.paceline.benchmarks.calls.OrdersDeployment.Stack;
@@ -37,7 +37,16 @@ public final class CallsBenchmark implements Callable<Integer> {
   enum Trial {
     CRASH(PACELINE, HAZELCAST, JGROUPS, SERF),
     AGENT(PACELINE),
-    FAULTS(PACELINE, PACELINE_NO_KEEP_ALIVE, EUREKA, EUREKA_TUNED, CONSUL, CONSUL_TUNED, HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE),
+    FAULTS(
+        PACELINE,
+        PACELINE_NO_KEEP_ALIVE,
+        EUREKA,
+        EUREKA_TUNED,
+        CONSUL,
+        CONSUL_TUNED,
+        HAPROXY,
+        HAPROXY_TUNED,
+        HAPROXY_NO_KEEP_ALIVE),
     OVERLAP(PACELINE),
     BAD(PACELINE, CONSUL_TUNED, HAPROXY_NO_KEEP_ALIVE),
     ROLLING(PACELINE);
@@ -49,7 +58,10 @@ public final class CallsBenchmark implements Callable<Integer> {
     }
   }
 
-  @Option(names = "--rows", split = ",", description = "crash, agent, faults, overlap, bad, rolling")
+  @Option(
+      names = "--rows",
+      split = ",",
+      description = "crash, agent, faults, overlap, bad, rolling")
   Set<Trial> trials = EnumSet.allOf(Trial.class);
 
   @Option(
@@ -173,7 +185,8 @@ public final class CallsBenchmark implements Callable<Integer> {
   private void faults(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
       OrdersDeployment deployment =
-          new OrdersDeployment(system, Stack.SPRING, FaultTrial.INSTANCES, network, group, programs);
+          new OrdersDeployment(
+              system, Stack.SPRING, FaultTrial.INSTANCES, network, group, programs);
       FaultTrial.Result result =
           new FaultTrial(deployment, network, seed).run(system == PACELINE ? rounds : rivalRounds);
       for (FaultTrial.Fault fault : result.faults()) {
@@ -188,7 +201,8 @@ public final class CallsBenchmark implements Callable<Integer> {
     try (RoutedNetwork network = new RoutedNetwork()) {
       OrdersDeployment deployment =
           new OrdersDeployment(system, Stack.PLAIN, FaultTrial.INSTANCES, network, group, programs);
-      OverlapTrial.Result result = new OverlapTrial(deployment, network, seed).run(overlappingFaults);
+      OverlapTrial.Result result =
+          new OverlapTrial(deployment, network, seed).run(overlappingFaults);
       System.err.print(CallsReport.details(result.calls()));
       faultReport.add(system, result);
     }
@@ -197,14 +211,14 @@ public final class CallsBenchmark implements Callable<Integer> {
   private void bad(Contestant system, ProcessGroup group) throws Exception {
     try (RoutedNetwork network = new RoutedNetwork()) {
       OrdersDeployment deployment =
-          new OrdersDeployment(system, Stack.SPRING, BadInstanceTrial.INSTANCES, network, group, programs);
+          new OrdersDeployment(
+              system, Stack.SPRING, BadInstanceTrial.INSTANCES, network, group, programs);
       faultReport.add(system, BadInstanceTrial.run(deployment));
     }
   }
 
   private void rolling(ProcessGroup group) throws Exception {
-    RollingRestart.Result result =
-        RollingRestart.start(group, programs, rollingRate).run(restarts);
+    RollingRestart.Result result = RollingRestart.start(group, programs, rollingRate).run(restarts);
     System.err.print(CallsReport.details(result.calls()));
     report.addRestarts(PACELINE, result);
   }

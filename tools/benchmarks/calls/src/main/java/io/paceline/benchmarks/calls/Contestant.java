@@ -21,7 +21,11 @@ enum Contestant {
   CONSUL_TUNED("Consul, tuned", "spring-tuned.properties", "consul-tuned.properties"),
   HAPROXY("HAProxy"),
   HAPROXY_TUNED("HAProxy, tuned", "haproxy-tuned.cfg", "haproxy-tuned.properties"),
-  HAPROXY_NO_KEEP_ALIVE("HAProxy, tuned, no keep-alive", "haproxy-tuned.cfg", "haproxy-no-keep-alive.cfg", "haproxy-tuned.properties");
+  HAPROXY_NO_KEEP_ALIVE(
+      "HAProxy, tuned, no keep-alive",
+      "haproxy-tuned.cfg",
+      "haproxy-no-keep-alive.cfg",
+      "haproxy-tuned.properties");
 
   private final String label;
   private final List<String> tuningFiles;

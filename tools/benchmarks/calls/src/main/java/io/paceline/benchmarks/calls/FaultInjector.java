@@ -20,8 +20,7 @@ record FaultInjector(RoutedNetwork network, Host callerHost) {
         case KILL -> instance.process().kill();
         case STOP -> instance.process().terminate();
         case FREEZE -> instance.process().signal("STOP");
-        case PARTITION ->
-            rules.addAll(RoutedNetwork.separate(callerHost, instance.host()));
+        case PARTITION -> rules.addAll(RoutedNetwork.separate(callerHost, instance.host()));
         default -> rules.addAll(RoutedNetwork.silence(instance.host()));
       }
     }

@@ -33,8 +33,8 @@ final class FaultReport {
   /** Returns the tables of the trials that were run, each followed by an empty line. */
   String tables() {
     return (faults.isEmpty() ? "" : losses() + "\n" + totals() + "\n" + chart() + "\n")
- + (overlaps.isEmpty() ? "" : overlapping() + "\n")
- + (bad.isEmpty() ? "" : badInstance() + "\n");
+        + (overlaps.isEmpty() ? "" : overlapping() + "\n")
+        + (bad.isEmpty() ? "" : badInstance() + "\n");
   }
 
   private MarkdownTable losses() {
@@ -63,7 +63,8 @@ final class FaultReport {
           cells.add(lostOfAll(result.calls()));
           cells.add(number(result.repetitions(), 0));
           for (Kind kind : Kind.SINGLE) {
-            cells.add(meanLosses(result.faults().stream().filter(it -> it.kind() == kind).toList()));
+            cells.add(
+                meanLosses(result.faults().stream().filter(it -> it.kind() == kind).toList()));
           }
           table.row(cells.toArray(String[]::new));
         });
@@ -71,7 +72,9 @@ final class FaultReport {
   }
 
   private static String lostOfAll(List<Call> calls) {
-    return number((double) calls.stream().filter(Call::failed).count(), 0) + " of " + number(calls.size(), 0);
+    return number((double) calls.stream().filter(Call::failed).count(), 0)
+        + " of "
+        + number(calls.size(), 0);
   }
 
   private static String meanLosses(List<Fault> some) {
@@ -102,7 +105,7 @@ final class FaultReport {
           table.row(
               system.label(),
               number(select(result, kind -> kind != Kind.NONE).size(), 0),
-lostOfAll(calls),
+              lostOfAll(calls),
               ratioToPaceline(result),
               number(result.repetitions(), 0),
               system.hidesAttempts() ? "" : triedVictims(select(result, Kind.HALF_SILENT::equals)),

@@ -2,7 +2,6 @@ package io.paceline.benchmarks.calls;
 
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A Spring application sends 200 POSTs a second to eight instances, which suffer random faults.
@@ -163,9 +161,7 @@ final class FaultTrial {
     for (Instance instance : shuffled.subList(0, count)) {
       victims.put(
           instance,
-          kind == Kind.SEVERAL
-              ? Kind.SINGLE.get(random.nextInt(Kind.SINGLE.size()))
-              : kind);
+          kind == Kind.SEVERAL ? Kind.SINGLE.get(random.nextInt(Kind.SINGLE.size())) : kind);
     }
     return victims;
   }

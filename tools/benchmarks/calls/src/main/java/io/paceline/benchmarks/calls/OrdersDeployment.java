@@ -3,9 +3,9 @@ package io.paceline.benchmarks.calls;
 import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
+import io.paceline.benchmarks.calls.RoutedNetwork.Host;
 import io.paceline.benchmarks.calls.apps.PlainCaller;
 import io.paceline.benchmarks.calls.apps.PlainOrders;
-import io.paceline.benchmarks.calls.RoutedNetwork.Host;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
 import io.paceline.benchmarks.calls.apps.SpringOrders;
 import io.paceline.testing.ChildProcess;
@@ -67,7 +67,12 @@ final class OrdersDeployment {
 
   /** Starts the system's server, if it has one, and the instances. Returns when they are ready. */
   OrdersDeployment(
-      Contestant system, Stack stack, int size, RoutedNetwork network, ProcessGroup group, Installation programs)
+      Contestant system,
+      Stack stack,
+      int size,
+      RoutedNetwork network,
+      ProcessGroup group,
+      Installation programs)
       throws IOException {
     this.system = system;
     this.stack = stack;
@@ -105,7 +110,10 @@ final class OrdersDeployment {
   /** Starts a caller that sends POSTs to this path, and waits until all instances get its calls. */
   CallerProcess startCaller(String path, CallerProcess.Load load) throws Exception {
     CallLog log = new CallLog();
-    List<String> command = java(load.properties(), stack == Stack.SPRING ? springCaller(path) : plain(callerHost, PlainCaller.class));
+    List<String> command =
+        java(
+            load.properties(),
+            stack == Stack.SPRING ? springCaller(path) : plain(callerHost, PlainCaller.class));
     CallerProcess caller =
         new CallerProcess(group.start(callerHost.namespace(), "caller", command, log), log);
     caller.warmUp(instances.stream().map(Instance::port).toList());
@@ -130,28 +138,29 @@ final class OrdersDeployment {
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
     // Several plain instances start at once, and must not take the CPU from those that serve.
-    List<String> command = stack == Stack.SPRING ? java(springOrders(host, port)) : command("nice", java(plain(host, PlainOrders.class), port));
+    List<String> command =
+        stack == Stack.SPRING
+            ? java(springOrders(host, port))
+            : command("nice", java(plain(host, PlainOrders.class), port));
     ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
     instances.add(new Instance(host, port, process).awaitStart());
   }
 
   private List<String> springCaller(String path) throws IOException {
-    return
-        command(
-            
-            List.of("-cp", classPath(), SpringCaller.class.getName()),
-            List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
-            "--caller.path=" + path,
-            properties(callerHost));
+    return command(
+        List.of("-cp", classPath(), SpringCaller.class.getName()),
+        List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
+        "--caller.path=" + path,
+        properties(callerHost));
   }
 
   private List<String> springOrders(Host host, int port) throws IOException {
- return command(
-            List.of("-cp", classPath(), SpringOrders.class.getName()),
-            List.of("--spring.application.name=orders", "--server.port=" + port),
-            List.of("--orders.print=true", "--orders.bad-marker=" + badMarker(port)),
-            "--spring.mvc.servlet.load-on-startup=1",
-            properties(host));
+    return command(
+        List.of("-cp", classPath(), SpringOrders.class.getName()),
+        List.of("--spring.application.name=orders", "--server.port=" + port),
+        List.of("--orders.print=true", "--orders.bad-marker=" + badMarker(port)),
+        "--spring.mvc.servlet.load-on-startup=1",
+        properties(host));
   }
 
   private List<String> plain(Host host, Class<?> main) throws IOException {
@@ -239,8 +248,7 @@ final class OrdersDeployment {
               List.of(
                   "--paceline.bind=" + host.address(),
                   "--paceline.key=" + gossipKey,
-                  "--paceline.join="
-                      + seeds());
+                  "--paceline.join=" + seeds());
         };
     return command(addresses, tuning());
   }

@@ -28,7 +28,8 @@ final class OverlapTrial {
   private static final int AT_ONCE = FaultTrial.INSTANCES / 2;
 
   /** Kills are the rarest, because the restarts take most of the CPU time. */
-  private static final List<Kind> MIX = List.of(KILL, STOP, STOP, FREEZE, FREEZE, FREEZE, SILENCE, SILENCE, PARTITION, PARTITION);
+  private static final List<Kind> MIX =
+      List.of(KILL, STOP, STOP, FREEZE, FREEZE, FREEZE, SILENCE, SILENCE, PARTITION, PARTITION);
 
   /**
    * The faults, each with the calls that ended at its instance until that had recovered.

@@ -82,8 +82,7 @@ public final class FourClients {
             .defaultLoadBalancingPolicy("paceline")
             .build();
     return ports -> {
-      var options =
-          CallOptions.DEFAULT.withDeadlineAfter(CallLoad.TIMEOUT.toSeconds(), SECONDS);
+      var options = CallOptions.DEFAULT.withDeadlineAfter(CallLoad.TIMEOUT.toSeconds(), SECONDS);
       ports.accept(
           Integer.parseInt(ClientCalls.blockingUnaryCall(channel, GrpcStock.RESERVE, options, "")));
     };

@@ -28,20 +28,29 @@ public final class PlainCaller {
             .retryOnConnectionFailure(false)
             // The default of five idle connections would be no keep-alive for eight instances.
             .connectionPool(new ConnectionPool(100, 5, TimeUnit.MINUTES));
-    http = DiscoveryInterceptor.install(client, member.catalog()).addInterceptor(PlainCaller::notePort).build();
+    http =
+        DiscoveryInterceptor.install(client, member.catalog())
+            .addInterceptor(PlainCaller::notePort)
+            .build();
   }
 
   /** The arguments are its address, the gossip key, and the seeds with commas between. */
   public static void main(String[] args) throws Exception {
     try (Paceline member =
-        Paceline.builder().node("caller").bind(args[0]).key(args[1]).join(args[2].split(",", -1)).start()) {
+        Paceline.builder()
+            .node("caller")
+            .bind(args[0])
+            .key(args[1])
+            .join(args[2].split(",", -1))
+            .start()) {
       CallLoad.runProcess(Map.of("OkHttp", new PlainCaller(member)::call));
     }
   }
 
   private void call(IntConsumer ports) throws IOException {
     RequestBody id = RequestBody.create(Long.toString(ids.incrementAndGet()), null);
-    Request request = new Request.Builder().url("http://orders/").post(id).tag(IntConsumer.class, ports).build();
+    Request request =
+        new Request.Builder().url("http://orders/").post(id).tag(IntConsumer.class, ports).build();
     try (Response response = http.newCall(request).execute()) {
       ports.accept(Integer.parseInt(response.body().string()));
     }
