@@ -81,7 +81,7 @@ final class FaultTrial {
 
   private final OrdersDeployment deployment;
   private final RoutedNetwork network;
-  private final FaultInjector injector;
+  private final OrdersFaults injector;
   private final Random random;
   private final CallerProcess caller;
 
@@ -89,7 +89,7 @@ final class FaultTrial {
   FaultTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
     this.deployment = deployment;
     this.network = network;
-    this.injector = new FaultInjector(network, deployment.callerHost());
+    this.injector = new OrdersFaults(network, deployment.callerHost());
     this.random = new Random(seed);
     this.caller = deployment.startCaller("/", LOAD);
   }

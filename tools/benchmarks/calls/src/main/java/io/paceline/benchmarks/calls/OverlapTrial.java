@@ -41,7 +41,7 @@ final class OverlapTrial {
   private record Recovery(Instance instance, Fault fault) {}
 
   private final OrdersDeployment deployment;
-  private final FaultInjector injector;
+  private final OrdersFaults injector;
   private final Random random;
   private final CallerProcess caller;
 
@@ -51,7 +51,7 @@ final class OverlapTrial {
   /** The seed decides the order of the kinds. The victims also depend on which have recovered. */
   OverlapTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
     this.deployment = deployment;
-    this.injector = new FaultInjector(network, deployment.callerHost());
+    this.injector = new OrdersFaults(network, deployment.callerHost());
     this.random = new Random(seed);
     this.caller = deployment.startCaller("/", FaultTrial.LOAD);
     this.healthy = new ArrayList<>(deployment.instances());
