@@ -77,7 +77,7 @@ class CallCountingTest {
     assertThat(report.tables().lines())
         .contains(
             "| Consul, tuned | 1.0 (0.5) |  |  |  |  |  | 2.0 (1.0) |  |",
-            "| Consul, tuned | 3 | 4 of 8 | 3 | 50.0 % | 14 | 16.0 | 80 |");
+            "| Consul, tuned | 3 | 4 of 8 |  | 3 | 50.0 % | 14 | 16.0 | 80 |");
   }
 
   private static Call call(long millis, int port, String error) {
