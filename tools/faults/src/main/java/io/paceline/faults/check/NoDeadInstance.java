@@ -137,9 +137,7 @@ final class NoDeadInstance implements Guarantee {
         if (outage.kind() == Outage.Kind.DOWN) {
           boolean isAnnounced = truth.restartAround(outage).isPresent();
           long graceMillis = isAnnounced ? Bounds.RESTART_GRACE_MILLIS : 0;
-          long sessionMillis =
-              needsSessionEnd(outage) ? Bounds.SESSION_END_MILLIS - Bounds.SPREAD_MILLIS : 0;
-          Notice notice = Notice.after(Math.max(graceMillis, sessionMillis));
+          Notice notice = Notice.after(graceMillis);
           spans.add(ban(outage.atMillis(), notice, outage.untilMillis(), OWNER_ENDED));
         }
       }
@@ -150,6 +148,26 @@ final class NoDeadInstance implements Guarantee {
             .forEach(spans::add);
       }
       return spans;
+    }
+
+    /**
+     * Returns when the owner's session must have ended, if nothing else can reveal a death at this
+     * time, and otherwise 0. A new leader of Consul starts the TTL of each session again.
+     */
+    private long sessionEnd(long deadMillis) {
+      return truth.outages(instance.owner()).stream()
+          .filter(down -> down.kind() == Outage.Kind.DOWN && needsSessionEnd(down))
+          .filter(down -> down.atMillis() <= deadMillis && deadMillis < down.untilMillis())
+          .mapToLong(
+              down ->
+                  truth.deadline(
+                      down.atMillis(),
+                      Bounds.SESSION_END_MILLIS,
+                      outage -> delays(outage, Notice.AT_ONCE, OWNER_ENDED),
+                      observer.host(),
+                      Outage.CONSUL))
+          .max()
+          .orElse(0);
     }
 
     /**
@@ -181,13 +199,15 @@ final class NoDeadInstance implements Guarantee {
       long boundMillis =
           notice.millis()
               + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
-      long deadlineMillis =
+      long reportedMillis =
           truth.deadline(
               deadMillis,
               boundMillis,
               outage -> delays(outage, notice, cause),
               host,
               instance.owner());
+      long deadlineMillis =
+          Math.max(reportedMillis, host.equals(instance.owner()) ? 0 : sessionEnd(deadMillis));
       String reason =
           "%s at %s, and the bound expired at %s"
               .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));

@@ -139,6 +139,20 @@ class NoDeadInstanceTest {
   }
 
   @Test
+  void a_reader_that_died_with_the_owner_waits_for_its_session_after_an_outage_of_consul() {
+    for (String member : List.of("owner", "third")) {
+      history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
+    }
+    history.add(new Configured(0, "peer", Configured.Part.READS_CONSUL));
+    history.outage(10, 200, "owner", Outage.Kind.DOWN).outage(10, 60, "peer", Outage.Kind.DOWN);
+    history.change(20, WEB, Changed.State.DEAD).answers(PEER, SHOWN, 69, 70, 109, 110);
+    assertThat(history.violations(guarantee)).containsExactly(70, 109, 110);
+
+    history.outage(10, 50, Outage.CONSUL, Outage.Kind.UNREACHABLE);
+    assertThat(history.violations(guarantee)).containsExactly(110);
+  }
+
+  @Test
   void the_start_of_an_owner_restarts_the_bound_only_in_consuls_lan_pool() {
     history.change(10, WEB, Changed.State.DEAD).outage(60, 65, "owner", Outage.Kind.STARTING);
     history.answers(PEER, SHOWN, 59, 84, 85);
