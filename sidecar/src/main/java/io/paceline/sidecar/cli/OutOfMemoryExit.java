@@ -11,7 +11,6 @@ import io.paceline.sidecar.log.Journal;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
-import java.util.Arrays;
 
 /**
  * Ends an agent that has run out of memory, so that its supervisor restarts it. Otherwise it would
@@ -61,8 +60,8 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   }
 
   private static void watch() {
-    ReferenceQueue<Object> cleared = new ReferenceQueue<>();
     try {
+      ReferenceQueue<Object> cleared = new ReferenceQueue<>();
       while (true) {
         Reference<Object> canary = new SoftReference<>(new Object(), cleared);
         try {
@@ -85,7 +84,10 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
     if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3) {
       byte[][] pieces = new byte[PROBE_PIECES][];
       try {
-        Arrays.setAll(pieces, i -> new byte[PROBE_PIECE_BYTES]);
+        // Linking a lambda in a full heap could throw another kind of error.
+        for (int i = 0; i < pieces.length; i++) {
+          pieces[i] = new byte[PROBE_PIECE_BYTES];
+        }
       } finally {
         Reference.reachabilityFence(pieces);
       }

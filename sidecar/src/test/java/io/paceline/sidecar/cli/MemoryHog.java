@@ -10,19 +10,17 @@ final class MemoryHog {
 
   private MemoryHog() {}
 
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     OutOfMemoryExit.install();
     boolean atOnce = args[0].equals("one large allocation");
-    Thread self = Thread.currentThread();
-    try {
-      while (true) {
+    while (true) {
+      try {
         HELD.add(new long[atOnce ? 1 << 28 : 1 << 10]);
-      }
-    } catch (OutOfMemoryError e) {
-      if (atOnce) {
-        LoggerFactory.getLogger(MemoryHog.class).error("failed", new IllegalStateException(e));
+      } catch (OutOfMemoryError e) {
+        if (atOnce) {
+          LoggerFactory.getLogger(MemoryHog.class).error("failed", new IllegalStateException(e));
+        }
       }
     }
-    self.join();
   }
 }
