@@ -230,7 +230,9 @@ class OperatorIT {
   @Test
   void status_and_why_print_json() {
     assertThat(a.cli("status", "--json").out()).contains("\"Problems\"");
-    assertThat(a.cli("why", "--json", "nothing").out()).contains("\"Conclusion\"");
+    succeed(a.cli("register", "--name", "explained", "--port", "80"));
+    assertThat(succeed(a.cli("why", "--json", "explained"))).contains("\"Conclusion\"", "\"Node\"");
+    succeed(a.cli("deregister", "explained"));
   }
 
   @Test
