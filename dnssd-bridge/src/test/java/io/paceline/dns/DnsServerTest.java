@@ -18,6 +18,7 @@ import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.BindException;
@@ -28,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -59,7 +61,7 @@ class DnsServerTest {
 
   private static void assertAnswersByUdpAndTcp(String address, NettyTransport transport)
       throws IOException {
-    DnsConfig config = config(address).build();
+    DnsConfig config = config(address).bind(new InetSocketAddress(address, Ports.free())).build();
     try (DnsServer server =
         DnsServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
       byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
@@ -100,8 +102,9 @@ class DnsServerTest {
       throws IOException {
     int queries = 100;
     List<DatagramSocket> clients = new ArrayList<>();
+    DnsConfig config = config("::").bind(new InetSocketAddress("::", Ports.free())).build();
     try (DnsServer server =
-        DnsServer.start(config("::").build(), ConsulVectorCatalog.load().front(), transport)) {
+        DnsServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
       for (int c = 0; c < 4; c++) {
         DatagramSocket client = new DatagramSocket();
         clients.add(client);
@@ -137,6 +140,19 @@ class DnsServerTest {
       assertThatThrownBy(() -> DnsServer.start(same, new FakeSource().front(), transport))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
+    }
+  }
+
+  /** dig sets these options, and would receive its own query if it got the server's port. */
+  @Interop // other systems give the options another meaning
+  @ParameterizedTest
+  @MethodSource(ALL_TRANSPORTS)
+  void ephemeral_port_is_not_shared_with_a_client(NettyTransport transport) throws IOException {
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        DatagramSocket client = new DatagramSocket(null)) {
+      client.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      client.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      assertThatThrownBy(() -> client.bind(server.address())).isInstanceOf(BindException.class);
     }
   }
 

@@ -185,7 +185,7 @@ public abstract class DnsConfig {
 
     /**
      * Sets the number of threads that handle queries, from 1 to 256. Default: one per core, but at
-     * most 4.
+     * most 4. UDP uses more than one only with epoll, and on a port below 32768.
      */
     public abstract Builder eventLoops(int value);
 

@@ -42,6 +42,9 @@ public final class Listeners {
 
   private static final int BACKLOG = 512;
 
+  /** The first port that Linux gives to clients by default (net.ipv4.ip_local_port_range). */
+  private static final int EPHEMERAL_PORT_MIN = 32_768;
+
   /**
    * A pooled allocator with 128 KiB chunks and no heap buffers. Netty's default is not used,
    * because small programs set it to unpooled, which costs a server with many small messages a
@@ -158,18 +161,32 @@ public final class Listeners {
       sockets.open();
       return;
     }
-    for (ServerLoop loop : udpLoops()) {
-      opened.add(bind(udp(loop, address.getAddress()), address, Transport.UDP));
+    List<ServerLoop> udpLoops = udpLoops(port);
+    for (ServerLoop loop : udpLoops) {
+      Bootstrap udp = udp(loop, address.getAddress());
+      opened.add(bind(udpLoops.size() > 1 ? sharingPort(udp) : udp, address, Transport.UDP));
     }
   }
 
-  /** Several sockets share a port where the kernel distributes the queries among them. */
-  private List<ServerLoop> udpLoops() {
-    return transport.isEpoll() ? loops : loops.subList(0, 1);
+  /**
+   * Returns the loops that get a UDP socket. Several share a port where the kernel distributes the
+   * queries among them, but not an ephemeral port: the kernel could give it to a client that shares
+   * its ports too, such as dig, which would then receive queries.
+   */
+  private List<ServerLoop> udpLoops(int port) {
+    return transport.isEpoll() && port < EPHEMERAL_PORT_MIN ? loops : loops.subList(0, 1);
+  }
+
+  /** Allows further sockets on the port, at the same address or next to the wildcard. */
+  private Bootstrap sharingPort(Bootstrap udp) {
+    return udp.option(
+        transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR, true);
   }
 
   private List<ChannelFuture> bindUdp(InetSocketAddress address) {
-    return udpLoops().stream().map(loop -> udp(loop, address.getAddress()).bind(address)).toList();
+    return udpLoops(address.getPort()).stream()
+        .map(loop -> sharingPort(udp(loop, address.getAddress())).bind(address))
+        .toList();
   }
 
   private Bootstrap tcp() {
@@ -198,7 +215,7 @@ public final class Listeners {
   /** Netty reports a datagram's destination address only when it reads one datagram per call. */
   private Channel bindWildcard(WildcardSockets sockets, InetSocketAddress address)
       throws BindException {
-    Bootstrap bootstrap = datagrams(loops.get(0), address.getAddress(), sockets);
+    Bootstrap bootstrap = sharingPort(datagrams(loops.get(0), address.getAddress(), sockets));
     Channel channel = bind(bootstrap, address, Transport.UDP);
     if (transport.isEpoll()) {
       try {
@@ -211,18 +228,12 @@ public final class Listeners {
     return channel;
   }
 
-  /**
-   * Returns a bootstrap that reads one datagram per call, and can bind an address next to the
-   * wildcard.
-   */
+  /** Returns a bootstrap that reads one datagram per call. */
   @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   private Bootstrap datagrams(ServerLoop loop, InetAddress address, ChannelHandler handler) {
     var one = new FixedRecvByteBufAllocator(UdpHandler.QUERY_BYTES_MAX);
     return bootstrap(loop, transport.datagram().apply(address), handler)
-        .option(ChannelOption.RCVBUF_ALLOCATOR, one)
-        .option(
-            transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR,
-            true);
+        .option(ChannelOption.RCVBUF_ALLOCATOR, one);
   }
 
   private static Bootstrap bootstrap(
