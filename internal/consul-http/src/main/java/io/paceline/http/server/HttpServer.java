@@ -128,6 +128,7 @@ public final class HttpServer implements AutoCloseable {
         heap);
   }
 
+  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
   private static HttpServer start(
       ListenException.Protocol protocol,
       InetSocketAddress address,
@@ -155,7 +156,7 @@ public final class HttpServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, 1_024)
             .childOption(ChannelOption.AUTO_READ, false)
             .childOption(
-                ChannelOption.RECVBUF_ALLOCATOR,
+                ChannelOption.RCVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
             .childHandler(
