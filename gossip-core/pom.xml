@@ -15,6 +15,8 @@
   <properties>
     <module.name>io.paceline.gossip</module.name>
     <test.processes>4</test.processes>
+    <!-- The tests of wan take longest, so they start first. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

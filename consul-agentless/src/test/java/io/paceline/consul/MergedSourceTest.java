@@ -28,6 +28,7 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
@@ -338,6 +339,7 @@ final class MergedSourceTest {
   }
 
   @Test
+  @Extended // waits for a real timeout
   void service_is_no_longer_denied_when_the_write_of_its_only_instance_is_overdue()
       throws IOException {
     mergeNamesOfConsul(true);

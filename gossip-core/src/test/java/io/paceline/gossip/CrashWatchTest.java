@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,7 @@ class CrashWatchTest {
   }
 
   @Test
+  @Extended // waits for a real timeout
   void a_watch_outlasts_the_stream_timeout_and_its_end_hides_the_instances() throws IOException {
     GossipNode a = nodes.start(config("a"));
     GossipNode b = nodes.start(config("b"), a);
