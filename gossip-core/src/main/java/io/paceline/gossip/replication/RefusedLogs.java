@@ -176,10 +176,6 @@ final class RefusedLogs {
         .reduce(Freshness.CURRENT, Freshness::and);
   }
 
-  boolean isEmpty() {
-    return byOwner.isEmpty();
-  }
-
   boolean contains(String owner) {
     return byOwner.containsKey(owner);
   }
