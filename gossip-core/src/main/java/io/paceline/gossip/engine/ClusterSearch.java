@@ -78,7 +78,7 @@ final class ClusterSearch {
       return;
     }
     boolean awaitsSeed = needsSeed && (verifying || !seeds.listOnlyLocal());
-    if (awaitsSeed && peersUp == 0 && !isOnlyMember()) {
+    if (formerPeers.awaitsStart() || (awaitsSeed && peersUp == 0 && !isOnlyMember())) {
       sinceNanos = nowNanos;
     }
     boolean found =

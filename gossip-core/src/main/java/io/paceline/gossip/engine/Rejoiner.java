@@ -48,6 +48,7 @@ final class Rejoiner {
   private final Set<Peer> unaccounted = new LinkedHashSet<>();
 
   private boolean hasLeft;
+  private boolean started;
   private long sinceNanos;
 
   Rejoiner(SerfProtocol serf, SwimProtocol swim, SeedJoiner seeds, RandomGenerator random) {
@@ -72,8 +73,14 @@ final class Rejoiner {
     return unaccounted.isEmpty();
   }
 
+  /** Returns whether there are former peers, but the node has not begun to gossip yet. */
+  boolean awaitsStart() {
+    return !started && !missing.isEmpty();
+  }
+
   /** Starts rejoining. The first pings go to the peers that are most likely to be running. */
   void rejoin(long nowNanos) {
+    started = true;
     if (hasLeft && seeds.isTrying()) {
       swim.timers().at(nowNanos + SEEDS_POLL.toNanos(), this::rejoin);
     } else {

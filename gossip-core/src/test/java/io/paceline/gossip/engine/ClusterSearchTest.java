@@ -122,6 +122,21 @@ class ClusterSearchTest {
     assertThat(a.freshness().isCurrent()).isTrue();
   }
 
+  @Test
+  @Promise("F3")
+  void the_search_for_former_peers_does_not_expire_before_gossip_has_started() {
+    DialingEngine a = new DialingEngine(1);
+    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, formerPeers(2))));
+    a.pass(Duration.ofMinutes(1));
+
+    a.command(new Command.Rejoin());
+    a.pass(ClusterSearch.TIMEOUT.dividedBy(2));
+    assertThat(a.freshness().isUnknown()).isTrue();
+
+    a.pass(ClusterSearch.TIMEOUT);
+    assertThat(a.freshness().isCurrent()).isTrue();
+  }
+
   private static List<Peer> formerPeers(int count) {
     return IntStream.range(0, count)
         .mapToObj(i -> new Peer("p" + i, address(20 + i), true))
