@@ -51,7 +51,7 @@ final class ClusterSearch {
 
   /** Returns whether the first attempts are about to begin, or still under way. */
   boolean isInFirstAttempts() {
-    return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying();
+    return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying() || formerPeers.isTrying();
   }
 
   /**

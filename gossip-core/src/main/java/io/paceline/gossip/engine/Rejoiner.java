@@ -7,6 +7,7 @@ import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +48,9 @@ final class Rejoiner {
    */
   private final Set<Peer> unaccounted = new LinkedHashSet<>();
 
+  /** The targets of the first round of pings that have not failed, until the next round. */
+  private final Set<Peer> firstTargets = new HashSet<>();
+
   private boolean hasLeft;
   private boolean started;
   private long sinceNanos;
@@ -78,6 +82,11 @@ final class Rejoiner {
     return !started && !missing.isEmpty();
   }
 
+  /** Returns whether the first pings are about to be sent, or may still lead to a join. */
+  boolean isTrying() {
+    return awaitsStart() || !firstTargets.isEmpty();
+  }
+
   /** Starts rejoining. The first pings go to the peers that are most likely to be running. */
   void rejoin(long nowNanos) {
     started = true;
@@ -85,11 +94,12 @@ final class Rejoiner {
       swim.timers().at(nowNanos + SEEDS_POLL.toNanos(), this::rejoin);
     } else {
       sinceNanos = nowNanos;
-      ping(nowNanos, FIRST_PINGS);
+      firstTargets.addAll(ping(nowNanos, FIRST_PINGS));
     }
   }
 
   private void onTick(long nowNanos) {
+    firstTargets.clear();
     int count = Math.min(isAlone() ? LATER_PINGS : 1, missing.size());
     for (int i = 0; i < count; i++) { // move this round's targets to the front
       Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
@@ -97,16 +107,19 @@ final class Rejoiner {
     ping(nowNanos, count);
   }
 
-  private void ping(long nowNanos, int count) {
+  /** Sends one round of pings, and returns their targets. */
+  private List<Peer> ping(long nowNanos, int count) {
     missing.removeIf(peer -> swim.member(peer.name()) != null);
     boolean tooOld = nowNanos - sinceNanos >= GIVE_UP_AFTER.toNanos();
     boolean hasMoved = hasLeft && seeds.leadToPeer(nowNanos);
     if (missing.isEmpty() || swim.isLeaving() || tooOld || hasMoved) {
-      return;
+      return List.of();
     }
-    missing.stream().limit(count).forEach(peer -> ping(nowNanos, peer));
+    List<Peer> targets = missing.stream().limit(count).toList();
+    targets.forEach(peer -> ping(nowNanos, peer));
     long half = (isAlone() ? INTERVAL_ALONE : INTERVAL_WITH_PEERS).toNanos() / 2;
     swim.timers().at(nowNanos + half + random.nextLong(half), this::onTick);
+    return targets;
   }
 
   private void ping(long nowNanos, Peer peer) {
@@ -120,7 +133,10 @@ final class Rejoiner {
         (now, acked) -> {
           if (acked) {
             serf.join(now, peer.address());
-          } else if (swim.streamFailure(peer.address(), nowNanos) == CloseReason.REFUSED) {
+            return;
+          }
+          firstTargets.remove(peer);
+          if (swim.streamFailure(peer.address(), nowNanos) == CloseReason.REFUSED) {
             onRefused(now, peer);
           } else if (mayRun(peer)) {
             unaccounted.add(peer);

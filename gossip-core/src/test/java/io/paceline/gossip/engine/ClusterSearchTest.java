@@ -137,6 +137,17 @@ class ClusterSearchTest {
     assertThat(a.freshness().isCurrent()).isTrue();
   }
 
+  @Test
+  void a_node_is_loading_until_the_first_pings_of_its_former_peers_have_failed() {
+    DialingEngine a = new DialingEngine(1);
+    a.command(new Command.ExpectCluster(false, new PreviousRun(Kind.MEMBER, formerPeers(2))));
+    a.command(new Command.Rejoin());
+    assertThat(a.freshness().reason()).isEqualTo("joining the cluster");
+
+    a.pass(Rejoiner.INTERVAL_ALONE);
+    assertThat(a.freshness().reason()).contains("paceline bootstrap");
+  }
+
   private static List<Peer> formerPeers(int count) {
     return IntStream.range(0, count)
         .mapToObj(i -> new Peer("p" + i, address(20 + i), true))
