@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  *       server may be behind. The first result from a server with a leader is also confirmed if any
  *       request has failed before it: a server that has just restarted knows a leader before it has
  *       applied its log. Its instances are shown meanwhile, as stale.
- *   <li>Consul may have lost its data if the leader confirms a lower index, or a list that became
- *       empty during a failure. The result is then stale until the owners have had time to register
+ *   <li>Data may be lost if the leader confirms a lower index, or that a service has vanished
+ *       during a failure. The result is then stale until the owners have had time to register
  *       again.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
@@ -57,10 +57,9 @@ import org.jspecify.annotations.Nullable;
  *       sends the old result, so the query starts over at 0.
  * </ol>
  *
- * <p>An agent has no log to lag behind, so none of its results needs a confirmation. But one that
- * responds again after a failure may have restarted without its leases and peers. For a short time,
- * a response that has lost a whole service therefore counts as a further failure. An agent allows
- * 20 requests a second, because a drain waits until the query is back.
+ * <p>An agent has no log to lag behind, so none of its results needs a confirmation. It loses data
+ * too, when it restarts without its leases and peers. An agent allows 20 requests a second, because
+ * a drain waits until the query is back.
  */
 final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
@@ -107,8 +106,6 @@ final class BlockingQuery {
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private OptionalLong dataLostAt = OptionalLong.empty();
-  private OptionalLong agentBackAt =
-      OptionalLong.empty(); // present while its responses are doubted
 
   /** Creates a query that asks for the current wait before each blocking request. */
   BlockingQuery(
@@ -210,16 +207,13 @@ final class BlockingQuery {
    *
    * @return true if its entries are now the result, or false if the leader has to confirm them
    *     first
-   * @throws ConsulException if ACLs filtered out all results, or if an agent may lack some
+   * @throws ConsulException if ACLs filtered out all results
    */
   boolean onResponse(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
           Kind.DENIED, "the token may not read the services or nodes of " + this);
-    }
-    if (kind == ServerKind.AGENT) {
-      requireRefilled(nowNanos, found);
     }
     boolean confirmed = needsConfirmation;
     ReadConsistency mode = mode();
@@ -241,8 +235,7 @@ final class BlockingQuery {
     if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;
     }
-    boolean emptiedUnseen = failure != null && entries != null && changed && found.isEmpty();
-    if (confirmed && (foundIndex < entriesIndex || emptiedUnseen)) {
+    if ((confirmed && foundIndex < entriesIndex) || hasVanishedUnseen(found)) {
       dataLostAt = OptionalLong.of(nowNanos);
     }
     // A server fills in the headers before it blocks, and again only after a change.
@@ -260,16 +253,12 @@ final class BlockingQuery {
     return true;
   }
 
-  private void requireRefilled(long nowNanos, List<ServiceEntry> found) throws ConsulException {
-    boolean isBack = isFailing() && contact != null && contact.server().equals(server);
-    if (isBack && !servicesOf(found).containsAll(servicesOf(requireNonNull(entries)))) {
-      agentBackAt = OptionalLong.of(agentBackAt.orElse(nowNanos));
-      if (nowNanos - agentBackAt.getAsLong() < AGENT_REFILL_NANOS) {
-        throw new ConsulException(
-            Kind.SERVER_ERROR, "the agent may have lost services in a restart");
-      }
-    }
-    agentBackAt = OptionalLong.empty();
+  /** In Consul's list of everything, the index reveals a loss. An agent has no such index. */
+  private boolean hasVanishedUnseen(List<ServiceEntry> found) {
+    return isFailing()
+        && entries != null
+        && (found.isEmpty() || kind == ServerKind.AGENT)
+        && !servicesOf(found).containsAll(servicesOf(entries));
   }
 
   private static Set<String> servicesOf(List<ServiceEntry> entries) {
@@ -356,9 +345,12 @@ final class BlockingQuery {
     if (unconfirmed) {
       freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
     }
-    return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
-        ? freshness.and(Cause.INCOMPLETE.stale(dataLostAt.getAsLong(), "Consul may have lost data"))
-        : freshness;
+    long refillNanos = kind == ServerKind.AGENT ? AGENT_REFILL_NANOS : REFILL_NANOS;
+    if (dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < refillNanos) {
+      String lost = kind.source() + " may have lost data";
+      freshness = freshness.and(Cause.INCOMPLETE.stale(dataLostAt.getAsLong(), lost));
+    }
+    return freshness;
   }
 
   private String failureReason() {

@@ -426,43 +426,35 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void agent_that_is_back_without_a_service_is_believed_only_after_ten_seconds() {
+  void agent_that_is_back_without_a_service_is_stale_for_ten_seconds() throws ConsulException {
     BlockingQuery query = followed(ServerKind.AGENT, ReadConsistency.STALE);
     for (int restart = 0; restart < 2; restart++) {
-      assertThat(isAccepted(query, A, ONE)).isTrue();
+      assertThat(isCurrentAfter(query, ONE)).isTrue();
       query.onFailure(broken());
-      clock.advance(Duration.ofMinutes(1));
 
-      assertThat(isAccepted(query, A, List.of())).isFalse();
+      assertThat(isCurrentAfter(query, List.of())).isFalse();
       clock.advance(Duration.ofSeconds(9));
-      assertThat(isAccepted(query, A, List.of())).isFalse();
-      assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+      assertThat(isCurrentAfter(query, List.of())).isFalse();
       clock.advance(Duration.ofSeconds(1));
-      assertThat(isAccepted(query, A, List.of())).isTrue();
+      assertThat(isCurrentAfter(query, List.of())).isTrue();
     }
   }
 
   @Test
-  void any_other_response_of_an_agent_is_believed_at_once() {
+  void any_other_response_of_an_agent_is_current_at_once() throws ConsulException {
     BlockingQuery query = followed(ServerKind.AGENT, ReadConsistency.STALE);
-    isAccepted(query, A, ONE);
-    assertThat(isAccepted(query, A, List.of())).as("without a failure").isTrue();
+    isCurrentAfter(query, ONE);
+    assertThat(isCurrentAfter(query, List.of())).as("without a failure").isTrue();
 
-    isAccepted(query, A, ONE);
+    isCurrentAfter(query, ONE);
     query.onFailure(broken());
-    assertThat(isAccepted(query, A, List.of(entry("web-2")))).as("with the service").isTrue();
-
-    query.onFailure(broken());
-    assertThat(isAccepted(query, B, List.of())).as("of another agent").isTrue();
+    assertThat(isCurrentAfter(query, List.of(entry("web-2")))).as("with the service").isTrue();
   }
 
-  private boolean isAccepted(BlockingQuery query, ConsulAddress agent, List<ServiceEntry> found) {
-    query.next(agent, clock.getAsLong());
-    try {
-      return query.onResponse(clock.getAsLong(), index(1), found);
-    } catch (ConsulException e) {
-      query.onFailure(e);
-      return false;
-    }
+  private boolean isCurrentAfter(BlockingQuery query, List<ServiceEntry> found)
+      throws ConsulException {
+    query.next(A, clock.getAsLong());
+    assertThat(query.onResponse(clock.getAsLong(), index(1), found)).isTrue();
+    return query.freshness(clock.getAsLong()).isCurrent();
   }
 }
