@@ -342,6 +342,9 @@ final class BlockingQuery {
       return Cause.UNAVAILABLE.unknown(reason);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
+    if (isUnknownToAgent(failure)) {
+      freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
+    }
     if (unconfirmed) {
       freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
     }

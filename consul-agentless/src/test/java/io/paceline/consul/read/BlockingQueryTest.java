@@ -451,6 +451,17 @@ final class BlockingQueryTest {
     assertThat(isCurrentAfter(query, List.of(entry("web-2")))).as("with the service").isTrue();
   }
 
+  @Test
+  void result_is_not_current_once_the_agent_says_that_it_does_not_know() throws ConsulException {
+    BlockingQuery query = followed(ServerKind.AGENT, ReadConsistency.STALE);
+    assertThat(isCurrentAfter(query, List.of())).isTrue();
+
+    query.onFailure(new ConsulException(Kind.SERVER_ERROR, "unknown"));
+
+    assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+    assertThat(isCurrentAfter(query, ONE)).isTrue();
+  }
+
   private boolean isCurrentAfter(BlockingQuery query, List<ServiceEntry> found)
       throws ConsulException {
     query.next(A, clock.getAsLong());
