@@ -12,6 +12,7 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.SessionJson;
@@ -88,7 +89,7 @@ final class SessionWatch {
   private final Map<Key, Owner> owners = new LinkedHashMap<>();
   private final Map<String, Set<Owner>> byQuery = new HashMap<>();
   private final Set<Owner> toRead = new LinkedHashSet<>();
-  private Predicate<NodeEntry> hasLiveMember = node -> false;
+  private Predicate<NodeEntry> hasLiveMember;
   private Pending<ConsulResponse> listRead = closed();
   private Pending<Boolean> nodeRead = closed();
 
@@ -107,6 +108,8 @@ final class SessionWatch {
     this.servers = servers;
     this.monitor = monitor;
     this.onVerdict = onVerdict;
+    // An agent has judged the sessions already, with its own token and with the help of gossip.
+    this.hasLiveMember = node -> servers.kind() == ServerKind.AGENT;
     this.nextList = new Alarm(servers.driver(), this::readList);
   }
 

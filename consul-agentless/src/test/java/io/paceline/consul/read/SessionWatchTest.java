@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceView;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +99,20 @@ final class SessionWatchTest {
                 .filter(error -> request.target().contains("/session/"));
 
     assertThat(offers(reader.current("web"))).isTrue();
+  }
+
+  @Test
+  void application_leaves_the_sessions_to_its_agent() {
+    putOfMember(consul, "a", "web");
+    VirtualDriver driver = new VirtualDriver(consul, 1);
+    ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
+    ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
+
+    source.request("web");
+    consul.time().runFor(Duration.ofSeconds(5));
+
+    assertThat(offers(source.snapshot().service("web"))).isTrue();
+    assertThat(driver.requests).noneMatch(request -> request.contains("/session/"));
   }
 
   @Test
