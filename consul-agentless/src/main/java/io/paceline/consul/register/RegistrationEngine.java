@@ -381,6 +381,7 @@ public final class RegistrationEngine implements AutoCloseable {
         .recover(e -> isRefusal(e) ? Pending.of(false) : Pending.failed(e))
         .then(
             found -> {
+              nodeWanted |= found;
               stage = found ? Stage.UNCLAIMED : Stage.ABSENT;
               return Pending.done();
             });

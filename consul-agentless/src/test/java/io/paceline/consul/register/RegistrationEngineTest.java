@@ -730,6 +730,7 @@ final class RegistrationEngineTest {
     engine = start(CONFIG);
     run(Duration.ofSeconds(12));
     assertThat(consul.services(NODE)).isEmpty();
+    assertThat(engine.isComplete()).isTrue();
   }
 
   @Test
