@@ -125,6 +125,7 @@ final class LeaseEngine {
     private ConsulAddress agent = monitor.server();
     private boolean registered; // whether that agent has what is wanted
     private boolean refused;
+    private boolean releasing;
     private @Nullable ServiceInstance sending; // null unless the request is a registration
     private Pending<?> request = Pending.done();
 
@@ -137,7 +138,8 @@ final class LeaseEngine {
         wanted = instance;
         registered = false;
         refused = false;
-        if (sending == null) { // the agent could execute an aborted registration after the next one
+        // The agent could execute an aborted write after the next one.
+        if (sending == null && !releasing) {
           next();
         }
       }
@@ -159,6 +161,7 @@ final class LeaseEngine {
       sending = null;
       registered &= agent.equals(monitor.server());
       agent = monitor.server();
+      releasing = wanted == null;
       if (wanted == null) {
         request = release();
         return;
@@ -208,8 +211,12 @@ final class LeaseEngine {
           Pending.forEach(all, one -> one.handle(ok -> Pending.done(), e -> Pending.done()));
       return released.thenRun(
           () -> {
-            leases.remove(id);
-            completeIfSettled();
+            if (wanted == null) {
+              leases.remove(id);
+              completeIfSettled();
+            } else {
+              retry.set(0);
+            }
           });
     }
 

@@ -45,6 +45,18 @@ final class LeaseEngineTest {
     assertThat(writes()).containsExactly(REGISTER, DEREGISTER);
   }
 
+  @Test
+  void a_registration_cannot_overtake_the_removal_before_it() {
+    model.time().runFor(Duration.ofMillis(100));
+    engine.update(List.of());
+    engine.update(List.of(web(81)));
+    assertThat(writes()).containsExactly(REGISTER, DEREGISTER);
+
+    model.time().runFor(Duration.ofMillis(100));
+    assertThat(writes()).containsExactly(REGISTER, DEREGISTER, REGISTER);
+    assertThat(engine.settled().isOpen()).isFalse();
+  }
+
   private List<String> writes() {
     return driver.requests.stream().filter(List.of(REGISTER, DEREGISTER)::contains).toList();
   }
