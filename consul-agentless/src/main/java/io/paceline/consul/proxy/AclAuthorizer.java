@@ -192,7 +192,8 @@ public final class AclAuthorizer implements AutoCloseable {
   private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
-      decisions.invalidateAll(questions);
+      String deleted = questions.get(0).tokenHash();
+      decisions.asMap().keySet().removeIf(cached -> cached.tokenHash().equals(deleted));
       throw failure;
     }
     for (Question question : questions) {

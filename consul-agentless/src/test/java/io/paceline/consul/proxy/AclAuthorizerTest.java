@@ -75,7 +75,9 @@ final class AclAuthorizerTest {
     assertThat(allows("a")).isTrue();
     respond(403, "ACL not found");
     clock.advance(Duration.ofSeconds(30));
-    assertThatThrownBy(() -> allows("a")).hasMessageContaining("ACL not found");
+    Set<Permission> other = Set.of(new Permission("service", "db", "read"));
+    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
+        .hasMessageContaining("ACL not found");
     consul.script((request, out) -> false);
     assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection closed");
   }
