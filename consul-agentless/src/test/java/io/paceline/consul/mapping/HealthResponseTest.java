@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,6 +151,13 @@ final class HealthResponseTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> ServiceMeta.write(web.meta(meta).build()));
     }
+  }
+
+  @Test
+  void warm_up_of_centuries_can_be_written_as_json() {
+    ServiceInstance.Builder read = ServiceInstance.builder("s").port(0).node("n");
+    ServiceMeta.read(Map.of("paceline-warm-up", "PT9000000H1M2.5S"), read);
+    assertThat(ServiceJson.of(read.build()).warmUp()).isEqualTo("9000000h1m2.5s");
   }
 
   @Test

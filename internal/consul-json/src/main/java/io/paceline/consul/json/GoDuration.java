@@ -39,10 +39,10 @@ public final class GoDuration {
     if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
       return decimal(duration.toNanos(), 1_000_000) + "ms";
     }
-    long nanos = duration.toNanos();
+    long nanos = duration.minusMinutes(duration.toMinutes()).toNanos();
     String hours = duration.toHours() > 0 ? duration.toHours() + "h" : "";
     String minutes = duration.toMinutes() > 0 ? duration.toMinutesPart() + "m" : "";
-    return hours + minutes + decimal(nanos % 60_000_000_000L, 1_000_000_000) + "s";
+    return hours + minutes + decimal(nanos, 1_000_000_000) + "s";
   }
 
   private static String decimal(long nanos, long unit) {
