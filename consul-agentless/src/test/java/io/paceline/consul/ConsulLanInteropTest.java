@@ -17,6 +17,7 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,10 +91,10 @@ final class ConsulLanInteropTest {
 
   @Test
   void crash_is_critical_and_a_restart_passing_again_under_the_same_id() throws Exception {
-    GossipNode first = joined(config("lan-2"));
+    int port = Ports.free();
+    GossipNode first = joined(config("lan-2").bind("127.0.0.1", port));
     awaitStatus("lan-2", "passing");
     String id = first.localMember().tags().get("id");
-    int port = first.address().getPort();
 
     first.abort(); // no leave, as kill -9 does
     awaitStatus("lan-2", "critical");
@@ -140,8 +141,8 @@ final class ConsulLanInteropTest {
 
   @Test
   void services_on_the_members_own_node_follow_the_servers_word_on_it() throws Exception {
-    GossipNode node = joined(config("lan-7"));
-    int port = node.address().getPort();
+    int port = Ports.free();
+    GossipNode node = joined(config("lan-7").bind("127.0.0.1", port));
     RegistrationConfig registered =
         RegistrationConfig.builder("lan-7", "127.0.0.1")
             .expectedProcesses(1)

@@ -158,8 +158,9 @@ class DnsServerTest {
 
   @EachTransport
   void close_leaves_no_thread_and_frees_the_port(NettyTransport transport) throws IOException {
-    DnsServer server = start(transport, ClientLimits.builder().build());
-    InetSocketAddress address = server.address();
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.free());
+    DnsConfig config = config("127.0.0.1").bind(address).build();
+    DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
     try (Socket open = connect(server)) {
       udp(server, WireExchange.query("web.service.consul", Type.A));
       server.close();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.Ports;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class CatalogRestartsTest {
   void restarts_without_a_data_directory_under_load_leave_no_zombie_and_lose_nothing()
       throws IOException {
     for (int i = 0; i < 3; i++) {
-      running.add(start(i, 0));
+      running.add(start(i, Ports.free()));
     }
     join(1);
     join(2);

@@ -8,6 +8,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -130,7 +131,7 @@ class ApplicationLifecycleTest {
   @Test
   void stop_closes_the_sockets_and_injected_beans_work_after_start() throws IOException {
     WarmingUp application;
-    try (var context = orders().run()) {
+    try (var context = orders("paceline.bind=127.0.0.1:" + Ports.free()).run()) {
       application = context.getBean(WarmingUp.class);
       DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
       PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);

@@ -12,6 +12,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpCaller;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,7 @@ import org.junit.jupiter.api.Test;
 class MetricsApiTest {
   @Test
   void an_agent_whose_seed_lists_only_itself_is_ready() throws IOException {
-    int port;
-    try (GossipNode earlier = GossipNode.start(config(0).build())) {
-      port = earlier.address().getPort(); // free for both UDP and TCP
-    }
+    int port = Ports.free();
     try (GossipNode node = node(port, port)) {
       await().until(() -> readiness(node) == 200);
     }
