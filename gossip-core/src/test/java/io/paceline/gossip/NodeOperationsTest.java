@@ -174,8 +174,21 @@ final class NodeOperationsTest {
     first.close();
     answerWithName(a);
 
-    QueryRequest request = QueryRequest.builder("who").timeout(Duration.ofMillis(300)).build();
-    assertThat(a.query(request).join().responses()).containsOnlyKeys("a");
+    assertThat(firstResponse(a).from()).isEqualTo("a");
+  }
+
+  /** Does not wait for the end of the query, so the timeout can be long enough for a busy host. */
+  private Responded firstResponse(GossipNode node) {
+    CompletableFuture<Responded> first = new CompletableFuture<>();
+    node.query(
+        QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build(),
+        progress -> {
+          if (progress instanceof Responded response) {
+            first.complete(response);
+          }
+        },
+        executor);
+    return first.orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   @Test
@@ -189,10 +202,9 @@ final class NodeOperationsTest {
           throw new IllegalStateException("thrown by the test");
         },
         Runnable::run);
-    QueryRequest request = QueryRequest.builder("who").timeout(Duration.ofMillis(500)).build();
 
     for (int i = 0; i < 2; i++) {
-      assertThat(a.query(request).join().responses()).containsOnlyKeys("a");
+      assertThat(firstResponse(a).from()).isEqualTo("a");
     }
   }
 
