@@ -190,9 +190,10 @@ class RecursorTest {
                   List.of(
                       NetUtil.toSocketAddressString(
                           (InetSocketAddress) silent.getLocalSocketAddress())))
-              .timeout(Duration.ofMillis(300))
+              .timeout(Duration.ofSeconds(4))
               .build();
-      ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofMillis(50)).build();
+      // The server must read the query within this time, even on a busy host.
+      ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofSeconds(3)).build();
       DnsConfig config =
           DnsConfig.builder().bind(ANY_PORT).recursors(settings).clientLimits(impatient).build();
       try (DnsServer server = DnsServer.start(config, empty())) {

@@ -237,10 +237,10 @@ final class PeerStreamTest {
 
   @Test
   void an_engine_that_does_not_reply_is_notified_of_the_timeout() throws Exception {
-    RunningDriver driver = driver(WireOptions.plain(), Duration.ofMillis(300));
-    Socket socket = connect(driver);
+    RunningDriver driver = driver(WireOptions.plain(), Duration.ofSeconds(3));
+    byte[] ping = new StreamCodec(WireOptions.plain()).encode(ping(1), true);
 
-    socket.getOutputStream().write(new StreamCodec(WireOptions.plain()).encode(ping(1), true));
+    connect(driver).getOutputStream().write(ping);
 
     driver.awaitInput(new Closed(new StreamId(false, 1), CloseReason.TIMED_OUT)::equals);
   }

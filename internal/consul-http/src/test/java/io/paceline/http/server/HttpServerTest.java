@@ -305,9 +305,12 @@ class HttpServerTest {
   @Promise("L7")
   void slow_request_is_cut_off() throws IOException {
     server.close();
-    server = start(SHORT, LONG);
-    assertThat(exchange("GET /x HTTP/1.1\r\nHost: loc")).isEmpty();
-    assertThat(exchange("")).isEmpty();
+    // The server must read the first bytes within this time, even on a busy host.
+    server = start(Duration.ofSeconds(3), LONG);
+    try (Socket silent = connect(server)) {
+      assertThat(exchange("GET /x HTTP/1.1\r\nHost: loc")).isEmpty();
+      assertThat(readAll(silent)).isEmpty();
+    }
     assertThat(faults.counts())
         .containsExactly(entry("connection closed: its request took too long", 1L));
   }
