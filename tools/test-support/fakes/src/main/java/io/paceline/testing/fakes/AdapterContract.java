@@ -267,6 +267,8 @@ public abstract class AdapterContract {
     InstanceServer a = instance("a", NEAR);
     instance("b", NEAR);
     awaitAnswers(request(), "a", "b");
+    // An instance that connected late may have had only one call so far.
+    answers(request());
     assertThat(a.bodies()).containsOnly(BODY);
     assertThat(a.accepted()).isLessThan(a.bodies().size());
   }
