@@ -38,6 +38,7 @@ class DiagnosisCommandsTest {
           assertThat(run(a, "services --status passing --tag v2 --node d").out())
               .contains("b-2")
               .doesNotContain("b-1");
+          await().until(() -> run(a, "members --status alive").out().contains("\nc "));
           assertThat(run(a, "force-leave " + c.name()).out()).contains("c is alive");
         } // without leaving
         await().until(() -> run(a, "members --status failed").out().contains("\nd "));

@@ -36,6 +36,9 @@ class DrainCommandTest {
           .until(
               () -> get(peer, "/readyz").equals("ready\n") && get(peer, PASSING).contains("web"));
 
+      // A drain waits only for the members that its agent has admitted.
+      await().until(() -> get(owner, "/v1/agent/members").contains("\"Name\":\"b\""));
+
       assertThat(run(owner, "drain web --linger 1ms")).isZero();
       assertThat(get(peer, PASSING).strip()).isEqualTo("[]");
       assertThat(get(peer, "/v1/health/state/critical")).contains("_service_drain:web");
