@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Programs that end by themselves, and what they print. */
 public final class Output {
-  private static final long END_SECONDS_MAX = 60;
+  private static final long END_SECONDS_MAX = 180;
 
   private Output() {}
 

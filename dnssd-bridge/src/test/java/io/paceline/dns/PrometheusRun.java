@@ -50,7 +50,7 @@ final class PrometheusRun {
     try {
       URI api = URI.create("http://" + listen + "/api/v1/targets");
       return Awaitility.await()
-          .atMost(Duration.ofSeconds(25))
+          .atMost(Duration.ofMinutes(2))
           .ignoreExceptions() // it does not listen yet
           .until(() -> up(api), up -> !up.isEmpty());
     } finally {

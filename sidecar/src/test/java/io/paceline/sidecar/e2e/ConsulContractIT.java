@@ -102,7 +102,7 @@ class ConsulContractIT {
         """
         {"Node": "srv1", "Coord": {"Vec": [0, 0, 0, 0, 0, 0, 0, 0], "Error": 1.5, "Height": 1e-5}}
         """);
-    await().atMost(PATIENCE).until(() -> consul.get("/v1/coordinate/nodes").contains("srv1"));
+    await().until(() -> consul.get("/v1/coordinate/nodes").contains("srv1"));
   }
 
   /** A Consul agent syncs its state to the catalog with a short delay. */

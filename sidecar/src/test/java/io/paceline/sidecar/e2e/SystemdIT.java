@@ -8,6 +8,7 @@ import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,7 +171,10 @@ class SystemdIT {
       system.run("sh", "-c", quick);
       system.run("systemctl", "daemon-reload");
       system.run("systemctl", "start", "paceline");
-      eventually(() -> Integer.parseInt(system.property("NRestarts")) > 5);
+      // Each of the six attempts starts a JVM.
+      await()
+          .atMost(Duration.ofMinutes(5))
+          .until(() -> Integer.parseInt(system.property("NRestarts")) > 5);
       awaitLog(system, "192.0.2.1");
 
       system.run("ip", "address", "add", "192.0.2.1/32", "dev", "lo");

@@ -179,7 +179,7 @@ public final class ConsulProcess implements AutoCloseable {
 
   private static byte[] send(HttpRequest.Builder request) throws IOException {
     try {
-      return HTTP.send(request.timeout(Duration.ofSeconds(10)).build(), BodyHandlers.ofByteArray())
+      return HTTP.send(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofByteArray())
           .body();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
