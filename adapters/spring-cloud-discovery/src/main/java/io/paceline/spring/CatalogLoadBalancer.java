@@ -79,7 +79,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   /** The fallback reads the catalog too, and would return the instances that a filter excludes. */
   private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
     NoInstanceException reason = source.get().chooser.noInstance(routing);
-    if (reason.reason() == NoInstanceException.Reason.NONE_ELIGIBLE) {
+    if (reason.reason() != NoInstanceException.Reason.ABSENT) {
       return service.noInstance(request, reason);
     }
     return fallback

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import io.paceline.testing.fakes.SilentHost;
@@ -442,7 +443,29 @@ class LoadBalancerTest {
 
   @Test
   void a_service_of_another_discovery_client_is_still_found() {
+    paceline().catalog().ready().join(); // another test may just have restarted the context
     assertThat(chosenPorts("static")).containsExactly(2);
+  }
+
+  @Test
+  void a_filter_also_applies_while_the_catalog_is_not_current() {
+    ChooserCustomizer excludeAll = (service, chooser) -> chooser.filter(entry -> false);
+    try (var joining =
+        new SpringApplicationBuilder(Caller.class)
+            .initializers(it -> it.getBeanFactory().registerSingleton("excludeAll", excludeAll))
+            .properties(
+                "spring.main.web-application-type=none",
+                "spring.main.banner-mode=off",
+                "paceline.bind=127.0.0.1:0",
+                "paceline.join=127.0.0.1:" + Ports.free())
+            .run()) {
+      // An instance on the application's own node would be critical until that has joined.
+      NodeEntry external = NodeEntry.builder("external", "127.0.0.1", "dc1").build();
+      Paceline member = joining.getBean(PacelineLifecycle.class).paceline();
+      member.register(instance("excluded", 8081).externalNode(external).build());
+
+      assertThat(joining.getBean(LoadBalancerClient.class).choose("excluded")).isNull();
+    }
   }
 
   @Test
