@@ -42,6 +42,7 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.kubernetes,
       io.paceline.sidecar,
+      io.paceline.spring,
       io.paceline.consulapi,
       io.paceline.gossip,
       io.paceline.probes;

@@ -3,9 +3,10 @@ package io.paceline.spring;
 import io.paceline.Paceline;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.snapshot.Origin;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -186,10 +187,11 @@ public final class PacelineLifecycle
     stopped = true;
     current = null;
     if (paceline != null) {
-      ServiceRegistry registry = paceline.registry();
+      // What came by multicast DNS or DNS UPDATE cannot be registered as the application's own.
+      OriginRegistry own = new OriginRegistry(paceline.registry(), Origin.Kind.JAVA);
       lastServices =
-          registry.registrations().stream()
-              .flatMap(instance -> registry.service(instance.id()).stream())
+          own.instances().stream()
+              .flatMap(instance -> own.service(instance.id()).stream())
               .toList();
       paceline.close();
     }

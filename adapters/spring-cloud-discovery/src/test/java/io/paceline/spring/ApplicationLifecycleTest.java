@@ -8,6 +8,8 @@ import io.paceline.Paceline;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -136,6 +138,9 @@ class ApplicationLifecycleTest {
       DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
       PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
       lifecycle.paceline().register("admin", 9090);
+      new OriginRegistry(lifecycle.paceline().registry(), Origin.Kind.MDNS)
+          .register(ServiceInstance.builder("printer").port(631).build())
+          .join();
       InetSocketAddress gossip = lifecycle.paceline().node().address();
       assertThat(isOffered(discovery)).isTrue();
 
@@ -149,6 +154,7 @@ class ApplicationLifecycleTest {
           .extracting(one -> Integer.toString(one.getPort()))
           .containsExactly(context.getEnvironment().getProperty("local.server.port"));
       assertThat(discovery.getInstances("admin")).hasSize(1);
+      assertThat(lifecycle.paceline().registry().service("printer")).isEmpty();
       assertThat(lifecycle.paceline().registry().registrations())
           .extracting(ServiceInstance::drainingUntil)
           .allMatch(until -> until.isEmpty());
