@@ -266,8 +266,7 @@ public final class Selector {
     if (instance.startedAt().isEmpty()) {
       return WARM_UP_STEPS;
     }
-    long seconds = Math.min(instance.warmUp().toSeconds(), 31_536_000L); // a year, against overflow
-    long warmUp = seconds * 1_000 + instance.warmUp().toMillisPart();
+    long warmUp = warmUpMillis(instance);
     long elapsed = context.nowEpochMillis() - instance.startedAt().orElseThrow().toEpochMilli();
     if (warmUp == 0 || elapsed >= warmUp || elapsed <= -warmUp) {
       return WARM_UP_STEPS;
@@ -284,9 +283,14 @@ public final class Selector {
     if (steps == WARM_UP_STEPS) {
       return Long.MAX_VALUE;
     }
-    double stepMillis = instance.warmUp().toMillis() / (double) WARM_UP_STEPS;
+    double stepMillis = warmUpMillis(instance) / (double) WARM_UP_STEPS;
     long next =
         instance.startedAt().orElseThrow().toEpochMilli() + (long) Math.ceil(steps * stepMillis);
     return Math.max(next, context.nowEpochMillis() + 1);
+  }
+
+  private static long warmUpMillis(ServiceInstance instance) {
+    long seconds = Math.min(instance.warmUp().toSeconds(), 31_536_000L); // a year, against overflow
+    return seconds * 1_000 + instance.warmUp().toMillisPart();
   }
 }

@@ -159,6 +159,12 @@ class SelectorTest {
   }
 
   @Test
+  void a_warm_up_of_any_length_does_not_overflow() {
+    Shares selection = select(warming("a", NOW, Duration.ofSeconds(Long.MAX_VALUE)), on("b"));
+    assertThat(selection.share(0)).isLessThan(0.05);
+  }
+
+  @Test
   void a_start_that_a_wrong_clock_set_far_ahead_does_not_keep_an_instance_cold() {
     Shares selection = select(warming("a", NOW + 3_600_000, Duration.ofSeconds(20)), on("b"));
     assertThat(selection.share(0)).isEqualTo(0.5);
