@@ -62,6 +62,12 @@ final class DataDirectory implements AutoCloseable {
   private static final int REGISTRATIONS_BYTES_MAX =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
+  /**
+   * The locks that this process holds, by the real path of their directory. A lock file must not be
+   * opened twice, because closing any channel of a file releases the process's POSIX lock on it.
+   */
+  private static final Map<Path, FileChannel> LOCKS = new LinkedHashMap<>();
+
   private final Path directory;
   private final FileChannel lockChannel;
   private final AtomicFile epoch;
@@ -99,15 +105,21 @@ final class DataDirectory implements AutoCloseable {
             directory, "all users may write to it: run chmod o-w on it, or use a subdirectory");
       }
       file = directory.resolve("lock");
-      FileChannel channel =
-          FileChannel.open(
-              file,
-              EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-              AtomicFile.ownerOnly("rw-------"));
-      if (isLocked(channel)) {
-        return new DataDirectory(directory, channel);
+      Path realPath = directory.toRealPath();
+      synchronized (LOCKS) {
+        if (!LOCKS.containsKey(realPath)) {
+          FileChannel channel =
+              FileChannel.open(
+                  file,
+                  EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                  AtomicFile.ownerOnly("rw-------"));
+          if (isLocked(channel)) {
+            LOCKS.put(realPath, channel);
+            return new DataDirectory(directory, channel);
+          }
+          channel.close();
+        }
       }
-      channel.close();
     } catch (DataDirectoryException e) {
       throw e;
     } catch (IOException e) {
@@ -121,7 +133,7 @@ final class DataDirectory implements AutoCloseable {
       @Nullable FileLock lock = channel.tryLock(); // released when the channel is closed
       return lock != null;
     } catch (OverlappingFileLockException e) {
-      return false; // locked by a node in this JVM
+      return false; // locked by a node of another class loader
     }
   }
 
@@ -331,6 +343,9 @@ final class DataDirectory implements AutoCloseable {
       lockChannel.close();
     } catch (IOException e) {
       LOG.debug("could not release the lock on the data directory", e);
+    }
+    synchronized (LOCKS) {
+      LOCKS.values().remove(lockChannel);
     }
   }
 
