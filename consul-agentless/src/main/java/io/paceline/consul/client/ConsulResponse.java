@@ -12,7 +12,6 @@ import io.paceline.consul.status.ConsulException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -128,13 +127,13 @@ public final class ConsulResponse {
   /**
    * Returns the body as text.
    *
-   * @throws UncheckedIOException if it is too large, or cannot be decompressed
+   * @throws ConsulException if it is too large, or cannot be decompressed
    */
-  public String body() {
+  public String body() throws ConsulException {
     try (InputStream body = open(bytesMax)) {
       return new String(body.readAllBytes(), UTF_8);
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new ConsulException(Kind.BAD_RESPONSE, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -145,8 +144,6 @@ public final class ConsulResponse {
       return json == null ? JsonNull.INSTANCE : json;
     } catch (JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not JSON", e);
-    } catch (UncheckedIOException e) {
-      throw new ConsulException(Kind.BAD_RESPONSE, String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -437,6 +437,12 @@ final class HttpTransportTest {
   }
 
   @Test
+  void text_above_the_limit_is_a_fault_of_the_response() {
+    var response = new ConsulResponse(200, ConsulResponse.Headers.NONE, new byte[9], false, 4);
+    assertThatThrownBy(response::body).isInstanceOf(ConsulException.class);
+  }
+
+  @Test
   void connection_is_used_again() throws ConsulException {
     for (int i = 0; i < 5; i++) {
       execute(READ);

@@ -4,6 +4,7 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.simulation.ConsulFaults.Kind;
 import io.paceline.consul.simulation.Guarantees.Guarantee;
+import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +60,14 @@ enum Bug {
                   response.status() == 403 ? new ConsulResponse(200, "[]", HEALTHY) : response;
       case IGNORES_LAST_CONTACT ->
           driver.answer =
-              response ->
-                  new ConsulResponse(
+              response -> {
+                try {
+                  return new ConsulResponse(
                       response.status(), response.body(), inContact(response.headers()));
+                } catch (ConsulException e) {
+                  throw new AssertionError(e);
+                }
+              };
       case NEVER_REAPS ->
           driver.refusal =
               request ->
