@@ -250,7 +250,7 @@ paths:
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
-          description: The instances, each as an entry of Consul's `/v1/health/service/{service}`.
+          description: The instances, each as an entry of Consul's `/v1/health/service/{service}`. A service that is stale or unknown for a reason of its own also has an entry with only `Service.Service` and no `Node`.
           content:
             application/json:
               schema: {type: array, items: {type: object}}

@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,32 +39,45 @@ public final class HealthResponse {
 
   /** Parses the response of a Consul server, where the meta has what Paceline adds. */
   public static List<ServiceEntry> parse(String body) throws ConsulException {
-    return parse(body, ServiceMeta::toInstance);
+    return parse(body, HealthResponse::addIfValid);
   }
 
-  /** Parses the response of an agent, where what Paceline adds has fields of its own. */
-  public static List<ServiceEntry> parseOfAgent(String body) throws ConsulException {
-    return parse(body, ServiceJson::toInstanceWithExtras);
+  /**
+   * Parses the response of an agent, where what Paceline adds has fields of its own.
+   *
+   * @param onDoubt gets each service that an entry without a node marks as not current
+   */
+  public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onDoubt)
+      throws ConsulException {
+    return parse(
+        body,
+        (json, entries) -> {
+          if (json.node().node().isEmpty() && !json.service().service().isEmpty()) {
+            onDoubt.accept(json.service().service());
+          } else {
+            addIfValid(json, ServiceJson::toInstanceWithExtras, entries);
+          }
+        });
   }
 
   private static List<ServiceEntry> parse(
-      String body, Function<ServiceJson, ServiceInstance.Builder> describe) throws ConsulException {
+      String body, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws ConsulException {
     try {
-      return read(new JsonReader(new StringReader(body)), describe);
+      return read(new JsonReader(new StringReader(body)), add);
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
     }
   }
 
   private static List<ServiceEntry> read(
-      JsonReader in, Function<ServiceJson, ServiceInstance.Builder> describe) throws IOException {
+      JsonReader in, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws IOException {
     List<ServiceEntry> entries = new ArrayList<>();
     in.beginArray();
     for (int count = 0; in.hasNext(); count++) {
       if (count == INSTANCES_MAX) {
         throw new IOException("more than " + INSTANCES_MAX + " instances");
       }
-      addIfValid(ConsulJson.readResponse(in, HealthEntryJson.class), describe, entries);
+      add.accept(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
     }
     in.endArray();
     if (in.peek() != JsonToken.END_DOCUMENT) {

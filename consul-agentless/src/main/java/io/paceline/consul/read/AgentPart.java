@@ -9,6 +9,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.status.ConsulException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,8 +35,9 @@ record AgentPart(String name, String watcher, ServerGroup agents) implements Cat
   }
 
   private static Result decode(ConsulResponse response) throws ConsulException {
-    List<ServiceEntry> entries = HealthResponse.parseOfAgent(response.body());
+    List<String> doubted = new ArrayList<>();
+    List<ServiceEntry> entries = HealthResponse.parseOfAgent(response.body(), doubted::add);
     return new Result(
-        response.headers(), entries, entries.stream().map(ServiceEntry::node).toList());
+        response.headers(), entries, entries.stream().map(ServiceEntry::node).toList(), doubted);
   }
 }

@@ -10,9 +10,16 @@ import java.util.List;
 
 /** What one blocking query follows: one service, or all of them. */
 interface CatalogPart {
-  /** A decoded response: instances, and the nodes that it describes. */
+  /** A decoded response: instances, their nodes, and the services that it marks as not current. */
   record Result(
-      ConsulResponse.Headers headers, List<ServiceEntry> entries, List<NodeEntry> nodes) {}
+      ConsulResponse.Headers headers,
+      List<ServiceEntry> entries,
+      List<NodeEntry> nodes,
+      List<String> doubted) {
+    Result(ConsulResponse.Headers headers, List<ServiceEntry> entries, List<NodeEntry> nodes) {
+      this(headers, entries, nodes, List.of());
+    }
+  }
 
   /** Returns the endpoint's path after {@code /v1}. */
   List<String> path();

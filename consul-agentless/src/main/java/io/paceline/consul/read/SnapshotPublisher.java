@@ -43,6 +43,9 @@ final class SnapshotPublisher {
   private final Map<String, Result> results = new HashMap<>();
   private final Map<String, Freshness> freshness = new HashMap<>();
 
+  /** For each service that the result for everything marks as not current, since when it does. */
+  private Map<String, Long> doubtedSince = Map.of();
+
   /** For each node, how many times it occurs in the results. */
   private final Map<String, Integer> nodeUses = new HashMap<>();
 
@@ -98,6 +101,7 @@ final class SnapshotPublisher {
     if (!now.equals(freshness.put(query, now))) {
       if (query.equals(ALL)) {
         builder.freshness(now);
+        doubtedSince.keySet().forEach(this::showDoubt);
       } else {
         builder.freshness(query, now);
         withOwnQuery =
@@ -118,7 +122,7 @@ final class SnapshotPublisher {
     if (query.equals(ALL)) {
       builder.freshness(notFollowed);
     } else {
-      builder.resetFreshness(query);
+      showDoubt(query);
       withOwnQuery = withOwnQuery.without(query);
     }
     replace(query, null);
@@ -138,6 +142,7 @@ final class SnapshotPublisher {
     }
     if (query.equals(ALL)) {
       replaceEverything(result == null ? List.of() : result.entries());
+      replaceDoubts(result == null ? List.of() : result.doubted());
     } else {
       showService(query);
     }
@@ -156,6 +161,35 @@ final class SnapshotPublisher {
             showService(name);
           }
         });
+  }
+
+  private void replaceDoubts(List<String> services) {
+    Map<String, Long> before = doubtedSince;
+    doubtedSince = new HashMap<>();
+    for (String service : services) {
+      String name = Names.lowerCase(service);
+      doubtedSince.put(name, before.getOrDefault(name, servers.nanoTime()));
+    }
+    before.keySet().forEach(this::showDoubt);
+    doubtedSince.keySet().forEach(this::showDoubt);
+  }
+
+  /** Sets the freshness of a service, unless it has a query of its own. */
+  private void showDoubt(String name) {
+    if (freshness.containsKey(name)) {
+      return;
+    }
+    Long since = doubtedSince.get(name);
+    if (since == null) {
+      builder.resetFreshness(name);
+      return;
+    }
+    String reason = servers.kind().notCurrent();
+    Freshness doubt =
+        everything.containsKey(name)
+            ? Cause.UNAVAILABLE.partial(since, reason)
+            : Cause.UNAVAILABLE.unknown(reason);
+    builder.freshness(name, doubt.and(freshness.getOrDefault(ALL, notFollowed)));
   }
 
   /** Applies the correction to the result of a query again. */

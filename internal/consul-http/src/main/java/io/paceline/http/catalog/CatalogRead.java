@@ -305,16 +305,16 @@ public final class CatalogRead {
   }
 
   /** Returns a body that converts each instance only while it is written, to save memory. */
-  public static List<?> converted(List<ServiceEntry> entries, Function<ServiceEntry, ?> toJson) {
-    return new ConvertedList(entries, toJson);
+  public static <T> List<?> converted(List<T> entries, Function<T, ?> toJson) {
+    return new ConvertedList<>(entries, toJson);
   }
 
   /** Not anonymous, because Gson would write that as null. */
-  private static final class ConvertedList extends AbstractList<Object> {
-    private final List<ServiceEntry> entries;
-    private final Function<ServiceEntry, ?> toJson;
+  private static final class ConvertedList<T> extends AbstractList<Object> {
+    private final List<T> entries;
+    private final Function<T, ?> toJson;
 
-    ConvertedList(List<ServiceEntry> entries, Function<ServiceEntry, ?> toJson) {
+    ConvertedList(List<T> entries, Function<T, ?> toJson) {
       this.entries = entries;
       this.toJson = toJson;
     }

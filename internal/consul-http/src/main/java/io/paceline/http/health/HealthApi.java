@@ -1,5 +1,6 @@
 package io.paceline.http.health;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.ChangeToken;
@@ -19,9 +20,12 @@ import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** {@code /v1/health/}: instances together with their checks, and the checks by themselves. */
 public final class HealthApi {
@@ -115,13 +119,22 @@ public final class HealthApi {
             .toList());
   }
 
-  /** The instances of all services, each as {@link #service} shows it. */
+  /**
+   * The instances of all services, each as {@link #service} shows it. A service with a doubt of its
+   * own also gets an entry without a node, which ACLs filter like the others.
+   */
   private HttpReply everything(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
-    return read.reply(
-        CatalogRead.converted(
-            read.everything(), entry -> HealthEntryJson.of(entry, shown.of(entry))));
+    CatalogSnapshot catalog = read.catalog();
+    List<Object> items = new ArrayList<>(read.everything());
+    Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+        .filter(view -> !view.freshness().isCurrent())
+        .filter(view -> !view.freshness().equals(catalog.freshness()))
+        .forEach(view -> items.add(Map.of("Service", Map.of("Service", view.service()))));
+    Function<Object, Object> toJson =
+        item -> item instanceof ServiceEntry one ? HealthEntryJson.of(one, shown.of(one)) : item;
+    return read.reply(CatalogRead.converted(items, toJson));
   }
 
   /** The checks of a service, without those of the nodes that it runs on. */

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.source.MemorySource;
 import io.paceline.http.TestAgent;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
@@ -97,6 +100,19 @@ class UnknownReadsTest {
     assertFails(get(path), UNKNOWN);
     catalog.freshness(STALE);
     assertThat(get(path).body()).isEqualTo(current.body());
+  }
+
+  @Test
+  void list_of_everything_names_a_service_that_is_unknown() {
+    SnapshotBuilder builder = new SnapshotBuilder();
+    builder.freshness("db", UNKNOWN);
+    MemorySource source = new MemorySource();
+    source.publish(builder.snapshot());
+    try (CatalogFront front = CatalogFront.open(source);
+        TestAgent doubting = new TestAgent("self", node -> front)) {
+      assertThat(doubting.get("/v1/paceline/health").body().utf8())
+          .contains("{\"Service\":{\"Service\":\"db\"}}");
+    }
   }
 
   @Test

@@ -1,0 +1,40 @@
+package io.paceline.consul.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class AgentPartTest {
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+  private final VirtualDriver driver = new VirtualDriver(consul, 1);
+
+  @Test
+  void list_of_everything_does_not_deny_a_service_that_the_agent_doubts() {
+    ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
+    ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
+    source.request(CatalogSource.ALL);
+
+    respondWith("[{\"Service\":{\"Service\":\"Web\"}}]");
+    assertThat(source.snapshot().service("web").isUnknown()).isTrue();
+    assertThat(source.snapshot().service("other").isAbsent()).isTrue();
+
+    respondWith("[]");
+    assertThat(source.snapshot().service("web").isAbsent()).isTrue();
+  }
+
+  private void respondWith(String list) {
+    driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(200, list))
+                .filter(response -> request.target().contains("/paceline/health"));
+    consul.time().runFor(Duration.ofSeconds(20));
+  }
+}
