@@ -158,7 +158,8 @@ class DnsServerTest {
 
   @EachTransport
   void close_leaves_no_thread_and_frees_the_port(NettyTransport transport) throws IOException {
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.free());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     DnsConfig config = config("127.0.0.1").bind(address).build();
     DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
     try (Socket open = connect(server)) {
