@@ -148,6 +148,8 @@ record RoutePermissions(ServiceRegistry registry) {
           Optional.empty();
       case "/v1/agent/host", "/debug/threads", "/debug/heap", "/debug/jfr" ->
           needs(call -> Stream.of(new Permission("operator", "", "read")));
+      // This request changes nothing, but its response may name members.
+      case "/v1/paceline/acknowledged" -> needs(call -> Stream.of(readNode("")));
       case "/v1/agent/force-leave/" ->
           needs(call -> Stream.of(new Permission("operator", "", "write")));
       case "/v1/event/fire/" ->
