@@ -45,10 +45,14 @@ final class FollowedNode implements AutoCloseable {
     assumed = services;
   }
 
-  List<String> serviceNames() {
+  /** Returns the names of those services that their pods are allowed to register. */
+  List<String> serviceNames(PodsConfig config) {
     return services().stream()
-        .flatMap(service -> service.described().stream())
-        .map(ServiceInstance::service)
+        .flatMap(
+            service ->
+                service.described().stream()
+                    .map(ServiceInstance::service)
+                    .filter(name -> config.allows(service.pod().namespace(), name)))
         .toList();
   }
 

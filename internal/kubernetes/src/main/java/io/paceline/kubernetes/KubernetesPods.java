@@ -204,7 +204,7 @@ public final class KubernetesPods implements AutoCloseable {
           if (standIn.node.isCurrent()) {
             served.add(standIn.node.name);
           } else {
-            incomplete.addAll(standIn.node.serviceNames());
+            incomplete.addAll(standIn.node.serviceNames(config));
           }
           wanted.addAll(standIn.node.services());
         }
@@ -227,7 +227,7 @@ public final class KubernetesPods implements AutoCloseable {
       incomplete.addAll(services(to.reconciler().instances()));
     }
     if (released && !stopping && !agents.isHandedOver(own.name, own.name)) {
-      incomplete.addAll(own.serviceNames()); // the stand-in is gone
+      incomplete.addAll(own.serviceNames(config)); // the stand-in is gone
     }
     if (!thread.isShutdown()) {
       to.tags().set(NodeAgents.tag(cluster, own.name, served), incomplete);
