@@ -38,7 +38,10 @@ public enum CallOutcome {
    */
   NO_RESPONSE,
 
-  /** The caller gave up or failed for a reason of its own. This says nothing about the instance. */
+  /**
+   * The caller gave up or failed for a reason of its own. This never ejects the instance, but the
+   * call counts as slow if the instance has been silent for unusually long.
+   */
   CANCELLED;
 
   /**

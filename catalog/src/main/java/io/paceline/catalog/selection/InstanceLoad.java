@@ -161,11 +161,16 @@ final class InstanceLoad {
       isSilent = outstanding > 0 && lastAnswered < lastBegun;
       silentSinceNanos = nowNanos;
     }
-    if (outcome == CallOutcome.CANCELLED) {
-      return Change.NONE;
-    }
     if (attempt <= lastBegunBeforeEjection) {
       return Change.NONE; // the calls that one fault hits together count once
+    }
+    if (outcome == CallOutcome.CANCELLED) {
+      // A caller may enforce its timeout by cancelling. The call would have taken at least so long.
+      long waitedNanos = nowNanos - beganNanos;
+      if (attempt > lastBegunBeforeResponse && waitedNanos > baseline.longNanos()) {
+        durations.add(ServiceBaseline.logOf(waitedNanos), baseline.age(), ServiceBaseline.WINDOW);
+      }
+      return Change.NONE;
     }
     addSample(outcome, nowNanos - beganNanos, nowNanos);
     Change change = canEject ? judge(attempt, outcome, nowNanos) : Change.NONE;

@@ -467,7 +467,26 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_cancelled_call_leaves_no_trace_and_only_the_first_outcome_counts() {
+  void a_hanging_instance_is_avoided_although_the_caller_only_cancels_its_calls() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    int cancelled = 0;
+    for (int call = 0; call < 120; call++) {
+      try (CallAttempt attempt = chooser.choose().orElseThrow().begin()) {
+        if (node(attempt).equals("b")) {
+          pass(Duration.ofMillis(300));
+          cancelled++;
+        } else {
+          pass(Duration.ofMillis(5));
+          attempt.end(SUCCESS);
+        }
+      }
+    }
+    assertThat(cancelled).as("a round robin loses 40").isLessThan(12);
+    assertThat(nodes(chooser.selection().entries())).as("none is ejected").hasSize(3);
+  }
+
+  @Test
+  void a_call_that_is_cancelled_early_leaves_no_trace_and_only_the_first_outcome_counts() {
     ServiceChooser chooser = chooserOf("a", "b");
     CallAttempt attempt = chosen(chooser, "b").begin();
     assertThat(choicesOf(chooser, "b")).isZero();
