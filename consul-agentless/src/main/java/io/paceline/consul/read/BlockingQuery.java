@@ -105,6 +105,7 @@ final class BlockingQuery {
   private boolean sawFailure;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
+  private boolean doubtedByAgent; // since the last result
   private OptionalLong dataLostAt = OptionalLong.empty();
 
   /** Creates a query that asks for the current wait before each blocking request. */
@@ -195,6 +196,7 @@ final class BlockingQuery {
   /** Records that other requests have failed recently, so a server may have just restarted. */
   void onServersFailed() {
     sawFailure = true;
+    doubtedByAgent |= isUnknownToAgent(failure);
   }
 
   /** Returns whether the next request has to confirm the last response with the leader. */
@@ -244,6 +246,7 @@ final class BlockingQuery {
     trusted |= knowsLeader && !needsConfirmation;
     unconfirmed = needsConfirmation;
     failure = null;
+    doubtedByAgent = false;
     if (!needsConfirmation) {
       backoff.reset();
     }
@@ -280,6 +283,7 @@ final class BlockingQuery {
   long onFailure(ConsulException e) {
     failure = e.kind();
     sawFailure = true;
+    doubtedByAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       index = ConsulIndex.START; // the index is useless at another server, or at a restored one
     }
@@ -342,7 +346,7 @@ final class BlockingQuery {
       return Cause.UNAVAILABLE.unknown(reason);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
-    if (isUnknownToAgent(failure)) {
+    if (doubtedByAgent) {
       freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
     }
     if (unconfirmed) {

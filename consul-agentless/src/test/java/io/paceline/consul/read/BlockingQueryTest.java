@@ -459,6 +459,8 @@ final class BlockingQueryTest {
     query.onFailure(new ConsulException(Kind.SERVER_ERROR, "unknown"));
 
     assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
+    query.onFailure(new ConsulException(Kind.UNREACHABLE, "the agent has stopped"));
+    assertThat(query.freshness(clock.getAsLong()).isStale()).isTrue();
     assertThat(isCurrentAfter(query, ONE)).isTrue();
   }
 
