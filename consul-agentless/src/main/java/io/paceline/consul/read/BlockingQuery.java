@@ -196,7 +196,6 @@ final class BlockingQuery {
   /** Records that other requests have failed recently, so a server may have just restarted. */
   void onServersFailed() {
     sawFailure = true;
-    doubtedByAgent |= isUnknownToAgent(failure);
   }
 
   /** Returns whether the next request has to confirm the last response with the leader. */
