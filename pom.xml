@@ -4,7 +4,7 @@
 
   <groupId>io.paceline</groupId>
   <artifactId>paceline-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Paceline</name>

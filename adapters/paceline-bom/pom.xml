@@ -8,7 +8,7 @@
   -->
   <groupId>io.paceline</groupId>
   <artifactId>paceline-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Paceline BOM</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.paceline</groupId>
     <artifactId>paceline-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

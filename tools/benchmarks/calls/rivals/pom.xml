@@ -5,7 +5,7 @@
 
   <groupId>io.paceline</groupId>
   <artifactId>benchmarks-calls-rivals</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
 
   <dependencyManagement>
     <dependencies>

@@ -5,7 +5,7 @@
 
   <groupId>io.paceline</groupId>
   <artifactId>benchmarks-scalecube</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
