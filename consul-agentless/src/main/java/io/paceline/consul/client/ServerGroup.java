@@ -383,6 +383,11 @@ public final class ServerGroup implements AutoCloseable {
     return new ConsulException(kind, text + ": " + response.reason());
   }
 
+  /** Returns whether the request will fail again, unless it or the rights of its token change. */
+  public static boolean isRefusal(ConsulException e) {
+    return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+  }
+
   /** Returns whether another server may succeed where one has failed in this way. */
   public static boolean mayWorkElsewhere(ConsulException e) {
     return switch (e.kind()) {

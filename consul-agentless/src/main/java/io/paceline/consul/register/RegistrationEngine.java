@@ -1,5 +1,7 @@
 package io.paceline.consul.register;
 
+import static io.paceline.consul.client.ServerGroup.isRefusal;
+
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.consul.client.Alarm;
@@ -255,7 +257,6 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   private void onNodeChanged() {
-
     if (verify.problem == null) {
       verify.dueNoLaterThan(VERIFY_CHANGE_NANOS + servers.random().nextLong(2 * SECOND));
       scheduleRound();
@@ -336,10 +337,6 @@ public final class RegistrationEngine implements AutoCloseable {
     }
   }
 
-  private static boolean isRefusal(ConsulException e) {
-    return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
-  }
-
   private void endRound() {
     content.forgetObsolete();
     for (Task task : tasks) {
@@ -372,13 +369,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Looks for a node that an earlier run has left behind. Peers do not touch the node of a running
-   * member, so its old services would otherwise stay indefinitely.
+   * member, so its old services would otherwise stay indefinitely. Only the leader's response ends
+   * the search: a follower may lag, and a token that is refused may become valid again.
    */
   private Pending<Done> lookForEarlierNode() {
     return writer
-        .readNode(ReadConsistency.STALE)
+        .readNode(ReadConsistency.CONSISTENT)
         .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
-        .recover(e -> isRefusal(e) ? Pending.of(false) : Pending.failed(e))
         .then(
             found -> {
               nodeWanted |= found;

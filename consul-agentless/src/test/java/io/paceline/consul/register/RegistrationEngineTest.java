@@ -720,7 +720,21 @@ final class RegistrationEngineTest {
     run(Duration.ofMinutes(10));
     assertThat(engine.isComplete()).isTrue();
     assertThat(leave()).isEqualTo("left");
-    assertThat(driver.requests).containsExactly("GET /v1/catalog/node/" + NODE + "?stale");
+    assertThat(driver.requests).containsExactly("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  @Test
+  void restart_with_a_refused_token_removes_the_earlier_services_once_it_is_accepted() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    driver.refusal = request -> Optional.of(VirtualDriver.error(403, "ACL not found"));
+    run(Duration.ofMinutes(1));
+    assertThat(engine.problem()).get().asString().contains("ACL not found");
+
+    driver.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).isEmpty();
   }
 
   @Test
