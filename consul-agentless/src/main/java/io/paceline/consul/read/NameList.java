@@ -95,10 +95,7 @@ public final class NameList {
   }
 
   private void read() {
-    ConsulRequest list =
-        ConsulRequest.get(servers.requestDeadline(), "catalog", "services")
-            .with(ReadConsistency.STALE);
-    request = servers.send(list).then(response -> onList(list, response));
+    request = fetch(ReadConsistency.STALE);
     request.onResult(
         done -> {
           hasResponse = true;
@@ -115,13 +112,24 @@ public final class NameList {
         });
   }
 
-  private Pending<Pending.Done> onList(ConsulRequest list, ConsulResponse response)
+  private Pending<Pending.Done> fetch(ReadConsistency mode) {
+    return servers.send(list(mode)).then(response -> onList(mode, response));
+  }
+
+  private ConsulRequest list(ReadConsistency mode) {
+    return ConsulRequest.get(servers.requestDeadline(), "catalog", "services").with(mode);
+  }
+
+  private Pending<Pending.Done> onList(ReadConsistency mode, ConsulResponse response)
       throws ConsulException {
     if (!(response.json() instanceof JsonObject all)) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of services");
     }
     Set<String> listed = all.keySet().stream().map(Names::lowerCase).collect(toSet());
     names.onList(listed);
+    if (mode == ReadConsistency.STALE && names.isComplete() && !names.isKeptBy(listed)) {
+      return fetch(ReadConsistency.CONSISTENT); // the server may still be applying its log
+    }
     if (servers.config().token().isPresent()) {
       onChecked(listed, response.headers().filteredByAcls());
     } else if (response.headers().defaultDeny()) {
@@ -130,7 +138,7 @@ public final class NameList {
       onChecked(listed, false);
     } else { // Consul reports filtering by ACLs only if the request has a token
       return servers
-          .send(list.with(ConsulToken.ANONYMOUS))
+          .send(list(mode).with(ConsulToken.ANONYMOUS))
           .then(
               again -> {
                 onChecked(listed, again.headers().filteredByAcls());

@@ -2,7 +2,11 @@ package io.paceline.consul.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.VirtualDriver;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +65,26 @@ final class ConsulNamesTest {
     ConsulNames restarted = new ConsulNames(store);
     assertThat(restarted.contains("db")).isTrue();
     assertThat(restarted.contains("only-gossip")).isFalse();
+  }
+
+  @Test
+  void only_the_leader_can_remove_a_stored_name() {
+    ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
+    consul.put(
+        "catalog/register",
+        "{\"Node\":\"n\",\"Address\":\"10.0.0.9\",\"Service\":{\"Service\":\"db\"}}");
+    store.write(Set.of("db", "retired"));
+    VirtualDriver driver = new VirtualDriver(consul, 0);
+    driver.refusal =
+        request ->
+            Optional.of(new ConsulResponse(200, "{}", ConsulResponse.Headers.NONE))
+                .filter(replaying -> request.toString().contains("stale"));
+
+    NameList list = new NameList(driver.servers(), new ConsulNames(store), () -> {});
+    consul.time().runFor(Duration.ofSeconds(5));
+
+    assertThat(list.hasResponse()).isTrue();
+    assertThat(store.read().orElseThrow()).contains("db").doesNotContain("retired");
   }
 
   @Test
