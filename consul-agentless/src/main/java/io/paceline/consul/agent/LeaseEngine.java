@@ -15,7 +15,6 @@ import io.paceline.consul.json.GoDuration;
 import io.paceline.consul.json.LeaseJson;
 import io.paceline.consul.read.ServerMonitor;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,9 +185,16 @@ final class LeaseEngine {
               });
     }
 
-    /** It does not wait for the former agents: one that is frozen would delay the renewal. */
+    /**
+     * Deregisters the instance at its former agents, once the members know its new one. If the
+     * token may not ask for that, it does so at once. It does not wait for the former agents,
+     * because one that is frozen would delay the renewal.
+     */
     private Pending<Done> move() {
       return awaitMembers(agent)
+          .handle(
+              outcome -> Pending.done(),
+              e -> ServerGroup.isRefusal(e) ? Pending.done() : Pending.failed(e))
           .thenRun(
               () -> {
                 log.info("moved instance {} to agent {}", id, agent);
@@ -226,7 +232,7 @@ final class LeaseEngine {
     }
 
     private void onFailure(ConsulException e) {
-      boolean isRefusal = e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
+      boolean isRefusal = ServerGroup.isRefusal(e);
       log.atLevel(isRefusal && !refused ? Level.WARN : Level.DEBUG)
           .log("could not register instance {}; retrying: {}", id, e.getMessage());
       registered = false;

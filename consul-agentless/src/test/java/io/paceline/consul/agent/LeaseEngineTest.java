@@ -3,11 +3,13 @@ package io.paceline.consul.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,7 @@ final class LeaseEngineTest {
   private static final String REGISTER = "PUT /v1/paceline/lease";
   private static final String DEREGISTER = "PUT /v1/agent/service/deregister/web";
 
-  private final ConsulModel model = new ConsulModel(ConsulModel.newClock(), 1, 1);
+  private final ConsulModel model = new ConsulModel(ConsulModel.newClock(), 2, 1);
   private final VirtualDriver driver = new VirtualDriver(model, 0);
   private final LeaseEngine engine = new LeaseEngine(driver.servers(), Duration.ofSeconds(30));
 
@@ -55,6 +57,22 @@ final class LeaseEngineTest {
     model.time().runFor(Duration.ofMillis(100));
     assertThat(writes()).containsExactly(REGISTER, DEREGISTER, REGISTER);
     assertThat(engine.settled().isOpen()).isFalse();
+  }
+
+  @Test
+  void an_instance_moves_to_another_agent_even_if_its_token_may_not_wait_for_the_members() {
+    AtomicReference<ConsulAddress> stopping = new AtomicReference<>();
+    driver.refusal = request -> Optional.empty();
+    driver.script =
+        (agent, request) -> {
+          if (request.toString().contains("lease")) {
+            stopping.compareAndSet(null, agent);
+          }
+          int status = request.toString().contains("acknowledged") ? 403 : 200;
+          return Optional.of(VirtualDriver.error(agent.equals(stopping.get()) ? 503 : status, ""));
+        };
+    model.time().runFor(Duration.ofSeconds(5));
+    assertThat(writes()).endsWith(REGISTER, DEREGISTER);
   }
 
   private List<String> writes() {
