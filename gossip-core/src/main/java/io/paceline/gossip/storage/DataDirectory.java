@@ -166,6 +166,8 @@ final class DataDirectory implements AutoCloseable {
           aside.getFileName());
     }
     try {
+      // If the former name outlasted a failed write, the next start would set our services aside.
+      Files.deleteIfExists(node.path());
       node.write(CheckedLines.format(List.of(encoded)));
     } catch (IOException e) { // a full disk does not prevent a start
       LOG.warn("could not write {}; retrying at the next start: {}", node.path(), e.toString());
@@ -266,19 +268,24 @@ final class DataDirectory implements AutoCloseable {
       throw refused(file.getFileName() + " is open to all users: run chmod 600 on it");
     }
     UserPrincipal owner = Files.getOwner(file);
-    if (!owner.equals(processUser())) {
+    if (!isProcessUser(owner)) {
       throw refused(file.getFileName() + " belongs to another user, " + owner.getName());
     }
   }
 
   /**
-   * Finds this process's user as the owner of a new file, because in a container the user often has
-   * no name to look up.
+   * Returns whether this process runs as that user. It compares the owners of files, because in a
+   * container the user often has no name to look up. A new file is the last resort, because a full
+   * disk may have no room for it.
    */
-  private UserPrincipal processUser() throws IOException {
+  private boolean isProcessUser(UserPrincipal user) throws IOException {
+    Path process = Path.of("/proc/self");
+    if (Files.exists(process) && user.equals(Files.getOwner(process))) {
+      return true;
+    }
     Path probe = Files.createTempFile(directory, "owner", null);
     try {
-      return Files.getOwner(probe);
+      return user.equals(Files.getOwner(probe));
     } finally {
       Files.delete(probe);
     }

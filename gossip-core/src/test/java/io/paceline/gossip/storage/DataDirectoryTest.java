@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DataDirectoryTest {
@@ -276,5 +279,32 @@ final class DataDirectoryTest {
           .hasMessageContaining("in use by another node");
     }
     DataDirectory.open(path()).close();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void reading_the_keyring_creates_no_file_because_the_disk_may_be_full() throws IOException {
+    try (DataDirectory directory = DataDirectory.open(path())) {
+      directory.writeKeyring(Keyring.of(List.of(Bytes.wrap(new byte[16]))), "");
+      FileTime longAgo = FileTime.fromMillis(0);
+      Files.setLastModifiedTime(path(), longAgo);
+
+      assertThat(directory.keyring()).isPresent();
+      assertThat(Files.getLastModifiedTime(path())).isEqualTo(longAgo);
+    }
+  }
+
+  @Test
+  void a_renamed_node_that_could_not_store_its_name_keeps_its_own_services() throws IOException {
+    try (DataDirectory directory = DataDirectory.open(path())) {
+      directory.claim("former");
+      Files.createDirectories(path().resolve("node.new/obstacle")); // This makes the write fail.
+      directory.claim("a");
+      directory.writeRegistrations(List.of(instance("one")));
+
+      directory.claim("a");
+
+      assertThat(registrations(directory)).containsExactly(instance("one"));
+    }
   }
 }
