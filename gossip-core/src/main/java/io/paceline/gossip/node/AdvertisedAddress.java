@@ -75,7 +75,8 @@ final class AdvertisedAddress {
                     new IOException(
                         "bound to all addresses, but this host has no usable private address: "
                             + candidates
-                            + "; configure an address to advertise"));
+                            + "; set 'advertise' to the address at which peers reach it, or"
+                            + " set 'bind' to 127.0.0.1 if all members run on this host"));
     LOG.info(
         "bound to all addresses; advertising {}, chosen from {}",
         chosen.getHostAddress(),
