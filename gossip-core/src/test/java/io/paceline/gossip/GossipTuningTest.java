@@ -31,12 +31,13 @@ final class GossipTuningTest {
 
     assertThat(config.engine(PeerAddress.of(config.bind()), false, 0).build().swim())
         .isEqualTo(
-            SwimConfig.lan()
-                .withProbe(new SwimConfig.Probe(ofSeconds(10), ofSeconds(9), 11, false, 12))
-                .withSuspicion(new SwimConfig.Suspicion(13, 14))
-                .withGossip(new SwimConfig.Gossip(ofSeconds(15), 16, ofSeconds(17), 18))
-                .withPushPull(new SwimConfig.PushPull(ofSeconds(19), ofSeconds(20)))
-                .withAdmission(new SwimConfig.Admission(21)));
+            new SwimConfig(
+                new SwimConfig.Probe(ofSeconds(10), ofSeconds(9), 11, false, 12),
+                new SwimConfig.Suspicion(13, 14),
+                new SwimConfig.Gossip(ofSeconds(15), 16, ofSeconds(17), 18),
+                new SwimConfig.PushPull(ofSeconds(19), ofSeconds(20)),
+                new SwimConfig.Admission(21),
+                SwimConfig.lan().mechanisms()));
   }
 
   @Test

@@ -65,10 +65,8 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
    * @param coalescePeriod the longest time that events with one name are collected before the
    *     latest is delivered; zero delivers every event
    * @param quiescentPeriod coalesced events are delivered early if none arrives for this long
-   * @param replay whether events from before our join are delivered
    */
-  public record Events(
-      int bytesMax, Duration coalescePeriod, Duration quiescentPeriod, boolean replay) {
+  public record Events(int bytesMax, Duration coalescePeriod, Duration quiescentPeriod) {
     /** Larger events are rejected, both local and received. */
     public static final int BYTES_LIMIT = 9 * 1024;
 
@@ -114,7 +112,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
             Duration.ofHours(24),
             Duration.ofMinutes(5),
             swim.admission().membersMax()),
-        new Events(512, Duration.ofSeconds(3), Duration.ofSeconds(1), false),
+        new Events(512, Duration.ofSeconds(3), Duration.ofSeconds(1)),
         new Queries(1024, 1024, swim.gossip().interval().multipliedBy(Queries.GOSSIP_INTERVALS)));
   }
 
@@ -162,11 +160,6 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /** Returns a copy with the given retention settings. */
   public SerfConfig withMemory(Memory value) {
     return new SerfConfig(leaving, value, events, queries);
-  }
-
-  /** Returns a copy with the given user event settings. */
-  public SerfConfig withEvents(Events value) {
-    return new SerfConfig(leaving, memory, value, queries);
   }
 
   private static void requireWithin(String what, int value, int least, int most) {

@@ -408,7 +408,7 @@ public final class SerfProtocol implements SwimDelegate {
       intents.merge(nowNanos, decoded);
       boolean fromSeed = join && !joining.isEmpty();
       queries.merge(nowNanos, decoded.queryLTime(), fromSeed);
-      userEvents.merge(nowNanos, decoded, fromSeed && !config.events().replay());
+      userEvents.merge(nowNanos, decoded, fromSeed);
       if (!fromSeed) {
         clockSync.check(nowNanos);
       }

@@ -174,11 +174,6 @@ public record SwimConfig(
     return new SwimConfig(probe, suspicion, value, pushPull, admission, mechanisms);
   }
 
-  /** Returns a copy with the given push/pull settings. */
-  public SwimConfig withPushPull(PushPull value) {
-    return new SwimConfig(probe, suspicion, gossip, value, admission, mechanisms);
-  }
-
   /** Returns a copy with the given admission settings. */
   public SwimConfig withAdmission(Admission value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, value, mechanisms);

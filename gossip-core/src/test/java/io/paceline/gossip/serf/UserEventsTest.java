@@ -83,11 +83,10 @@ class UserEventsTest {
   @Test
   void an_event_that_fits_its_limit_but_no_packet_is_rejected_where_it_is_fired() {
     SerfConfig config = SerfConfig.of(SwimConfig.lan());
+    SerfConfig.Events large =
+        new SerfConfig.Events(9 * 1024, Duration.ofSeconds(3), Duration.ofSeconds(1));
     TestSerf lax =
-        new TestSerf(
-            config.withEvents(
-                new SerfConfig.Events(
-                    9 * 1024, Duration.ofSeconds(3), Duration.ofSeconds(1), false)));
+        new TestSerf(new SerfConfig(config.leaving(), config.memory(), large, config.queries()));
     assertThatThrownBy(
             () -> lax.serf.fireEvent(lax.nowNanos, "e", Bytes.wrap(new byte[1400]), false))
         .isInstanceOf(IllegalArgumentException.class);
@@ -143,17 +142,6 @@ class UserEventsTest {
   void events_of_the_other_half_of_a_partition_are_delivered_when_it_reconnects() {
     a.merge(state(10, at(9, "meanwhile")), true);
     assertThat(a.events.userEventNames()).containsExactly("meanwhile");
-  }
-
-  @Test
-  void events_from_before_the_join_are_replayed_on_request() {
-    SerfConfig config = SerfConfig.of(SwimConfig.lan());
-    TestSerf replaying =
-        new TestSerf(
-            config.withEvents(new SerfConfig.Events(512, Duration.ZERO, Duration.ZERO, true)));
-    replaying.serf.join(replaying.nowNanos, TestSerf.B);
-    replaying.merge(state(10, at(9, "before")), true);
-    assertThat(replaying.events.userEventNames()).containsExactly("before");
   }
 
   // ---- coalescing ----
