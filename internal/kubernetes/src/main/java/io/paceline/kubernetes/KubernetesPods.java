@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,7 @@ public final class KubernetesPods implements AutoCloseable {
     previous = run.previous(Instant.now());
     server = new ApiServer(config, times);
     own = new FollowedNode(config.node(), server, times, passes::wake);
-    kubelet = new OwnKubelet(own);
+    kubelet = new OwnKubelet(own::address, Kubelet::runsAt, times.retry());
     reports = new PodReports(server, times.retry());
   }
 
@@ -234,7 +235,7 @@ public final class KubernetesPods implements AutoCloseable {
     }
 
     hasServed = hasServed || serving;
-    kubelet.probeOnce();
+    kubelet.probeIfDue();
     if (stopping && (to.reconciler().instances().isEmpty() || !agents.hasPeerOf(own.name))) {
       handedOver.complete(null);
     }
@@ -254,18 +255,29 @@ public final class KubernetesPods implements AutoCloseable {
       boolean mayRelease = standIn.node.mayRelease(isTakenOver(standIn.node, member, agents));
       boolean idle = !standIn.isRunning() && !assigned.contains(node);
       if (mayRelease || idle || !agents.contains(node)) {
-        log.info("no longer standing in for the agent of {}", node);
-        standIns.remove(node);
-        standIn.close();
+        endStandIn(node);
       }
     }
     for (String node : assigned) {
+      if (!standIns.containsKey(node) && standIns.size() == STAND_INS_MAX) {
+        List<String> silent =
+            standIns.values().stream()
+                .filter(one -> !one.isRunning())
+                .map(one -> one.node.name)
+                .toList();
+        agents.displacedBy(node, silent).ifPresent(this::endStandIn);
+      }
       if (!standIns.containsKey(node) && standIns.size() < STAND_INS_MAX && !thread.isShutdown()) {
         log.info("standing in for the agent of {}, which is away", node);
         standIns.put(node, new StandIn(node, server, times, passes::wake));
       }
     }
     standIns.forEach((node, standIn) -> standIn.copyOnce(agents.suspectOn(node), member.catalog()));
+  }
+
+  private void endStandIn(String node) {
+    log.info("no longer standing in for the agent of {}", node);
+    Objects.requireNonNull(standIns.remove(node)).close();
   }
 
   /**

@@ -86,6 +86,18 @@ final class NodeAgents {
         .toList();
   }
 
+  /**
+   * Returns the node that a stand-in at its limit gives up for a waiting one. Only a dead node
+   * makes room, and only for one whose agent has not failed, so two nodes never take turns.
+   *
+   * @param silent the stand-in's nodes whose kubelets do not respond
+   */
+  Optional<String> displacedBy(String waiting, List<String> silent) {
+    return failedOn(waiting).isEmpty()
+        ? silent.stream().filter(node -> !failedOn(node).isEmpty()).findFirst()
+        : Optional.empty();
+  }
+
   /** Returns whether the agent that is responsible for a node serves it, and is not this one. */
   boolean isHandedOver(String node, String thisNode) {
     return responsibleFor(node).filter(a -> !a.node.equals(thisNode) && a.serves(node)).isPresent();

@@ -1,7 +1,11 @@
 package io.paceline.kubernetes;
 
 import io.paceline.concurrent.OwnedThreads;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The kubelet of this agent's node. If it has ended when the agent stops, the whole node is
@@ -9,27 +13,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * nothing. Thread-safe.
  */
 final class OwnKubelet {
-  private final FollowedNode node;
-  private final AtomicBoolean probed = new AtomicBoolean();
+  private final Supplier<Optional<String>> address;
+  private final Predicate<String> runsAt;
+  private final TokenBucket probes; // guarded by this
   private volatile boolean hasResponded;
 
-  OwnKubelet(FollowedNode node) {
-    this.node = node;
+  OwnKubelet(Supplier<Optional<String>> address, Predicate<String> runsAt, Duration retry) {
+    this.address = address;
+    this.runsAt = runsAt;
+    this.probes = TokenBucket.onePer(retry);
   }
 
-  /** Probes the kubelet in the background, the first time that the node's address is known. */
-  void probeOnce() {
-    if (node.address().isPresent() && probed.compareAndSet(false, true)) {
-      OwnedThreads.daemon("paceline-pods-probe", () -> hasResponded = runs()).start();
+  /** Probes the kubelet in the background, unless it has responded or was probed recently. */
+  synchronized void probeIfDue() {
+    Optional<String> known = address.get();
+    if (!hasResponded && known.isPresent() && probes.tryTake(System.nanoTime())) {
+      OwnedThreads.daemon("paceline-pods-probe", () -> probe(known.get())).start();
+    }
+  }
+
+  private void probe(String at) {
+    if (runsAt.test(at)) {
+      hasResponded = true;
     }
   }
 
   /** Returns whether the kubelet responded before and does not respond now. It blocks. */
   boolean hasEnded() {
-    return hasResponded && !runs();
-  }
-
-  private boolean runs() {
-    return node.address().map(Kubelet::runsAt).orElse(true);
+    return hasResponded && address.get().filter(runsAt.negate()).isPresent();
   }
 }

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param firstList how long a start waits for the first list, if it has to
  * @param grace how long the API server may fail before the services are marked as unknown
  * @param backoffMax the longest pause between two attempts to list
- * @param retry the pause before a refused registration or a failed event is repeated
+ * @param retry the pause before a refused registration, a failed event or a failed probe of this
+ *     node's kubelet is repeated
  * @param overlap how long an agent keeps the instances that another agent has taken over
  * @param handOver how long an agent that stops waits for a stand-in
  */

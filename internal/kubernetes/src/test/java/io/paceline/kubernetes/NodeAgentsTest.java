@@ -69,4 +69,18 @@ class NodeAgentsTest {
     assertThat(shares.stream().flatMap(List::stream)).hasSize(100).doesNotHaveDuplicates();
     assertThat(shares).allMatch(share -> share.size() <= 5);
   }
+
+  @Test
+  void only_a_dead_node_makes_room_and_not_for_another_dead_one() {
+    NodeAgents agents =
+        agents(
+            agent("k", "stopping"),
+            agent("k", "suspect").suspect(true),
+            agent("k", "dead").status(MemberStatus.FAILED),
+            agent("k", "dead-too").status(MemberStatus.FAILED));
+
+    assertThat(agents.displacedBy("stopping", List.of("suspect", "dead"))).contains("dead");
+    assertThat(agents.displacedBy("suspect", List.of("dead"))).contains("dead");
+    assertThat(agents.displacedBy("dead-too", List.of("dead"))).isEmpty();
+  }
 }
