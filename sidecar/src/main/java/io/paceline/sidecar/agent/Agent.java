@@ -4,6 +4,8 @@ import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.NativeImage;
@@ -104,6 +106,11 @@ public final class Agent implements AutoCloseable {
       Optional<DefinedServices> defined =
           serviceDirectory(options)
               .map(from -> parts.add(DefinedServices.start(from, paceline.registry(), data)));
+      if (defined.isEmpty()) {
+        // No file defines the services that an earlier run with --service-dir has stored.
+        Futures.logFailure(
+            new OriginRegistry(paceline.registry(), Origin.Kind.FILE).deregisterRestored());
+      }
       files = parts.add(new AgentFiles(options, defined));
       metricsApi =
           new MetricsApi(paceline.node(), paceline.catalog(), this::otherMetrics, pods::isLoading);

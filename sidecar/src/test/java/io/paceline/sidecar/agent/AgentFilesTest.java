@@ -141,6 +141,21 @@ class AgentFilesTest {
     }
   }
 
+  @Test
+  void a_restart_without_the_service_directory_removes_only_its_services() throws Exception {
+    Path files = Files.createDirectory(directory.resolve("services"));
+    Files.writeString(files.resolve("shop.yaml"), "service: {name: shop, port: 81}");
+    String options = "--data-dir " + directory.resolve("data");
+    try (Agent agent = Agents.start("a", options + " --service-dir " + files)) {
+      Agents.put(agent, "reload", "");
+      Agents.put(agent, "service/register", "{'Name': 'web'}");
+    }
+    try (Agent agent = Agents.start("a", options)) {
+      await().until(() -> !get(agent, "/v1/agent/services").contains("shop"));
+      assertThat(get(agent, "/v1/agent/services")).contains("web");
+    }
+  }
+
   private static String reload(Agent agent) throws IOException {
     return send(agent.httpAddress(), "PUT", "/v1/agent/reload?report");
   }
