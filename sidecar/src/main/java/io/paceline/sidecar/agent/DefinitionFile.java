@@ -121,7 +121,7 @@ final class DefinitionFile {
     }
   }
 
-  /** As in Consul, only a file can have it; a request has its token in a header. */
+  /** Returns the service's ACL token. As in Consul, only a file has it as a field. */
   private static String token(JsonObject service) {
     for (String name : service.keySet()) {
       JsonElement value = service.get(name);
@@ -160,6 +160,9 @@ final class DefinitionFile {
   }
 
   private JsonElement value(Node node) {
+    if (node.isTwoStepsConstruction()) { // SnakeYAML marks a cycle of aliases in this way.
+      throw invalid(node, "a value must not contain an alias of itself");
+    }
     if (node instanceof MappingNode mapping) {
       return object(mapping);
     }
@@ -176,6 +179,9 @@ final class DefinitionFile {
     if (scalar.getTag().equals(Tag.NULL)) {
       return JsonNull.INSTANCE;
     } else if (scalar.getTag().equals(Tag.BOOL)) {
+      if (!text.matches("(?i)true|false")) { // YAML 1.1 also has yes, no, on and off.
+        throw invalid(scalar, "\"" + text + "\" is ambiguous: write true or false, or quote it");
+      }
       return new JsonPrimitive(Boolean.parseBoolean(text));
     } else if (scalar.getTag().equals(Tag.INT) || scalar.getTag().equals(Tag.FLOAT)) {
       try {
@@ -205,7 +211,7 @@ final class DefinitionFile {
     return new IllegalArgumentException(file + place + ": " + what);
   }
 
-  /** Such a message has Consul's spelling of the name. */
+  /** Returns whether a message begins with the name of a field, as Consul spells it. */
   private static boolean startsWith(String sentence, String name) {
     return sentence
         .toLowerCase(Locale.ROOT)

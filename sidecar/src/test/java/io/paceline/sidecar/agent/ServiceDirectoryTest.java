@@ -73,6 +73,9 @@ class ServiceDirectoryTest {
       value = {
         "{service: {name: web, zork: 1}}             | :1:23: unknown field \"zork\"",
         "{service: {name: web, port: x}}             | :1:23: port must be a number",
+        "{service: {name: w, tags: [yes]}}           | :1:28: \"yes\" is ambiguous",
+        "{service: {name: w, enable_tag_override: on}} | \"on\" is ambiguous",
+        "{service: &a {name: w, meta: *a}}           | an alias of itself",
         "{service: {port: 1}}                        | :1:11: Missing service name",
         "{service: {name: web, port: 99999}}         | port (99999)",
         "{service: {name: web}                       | :1:",
