@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
@@ -16,6 +17,7 @@ import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,6 +77,9 @@ public final class DiagnosticsApi {
               recording.set(false);
               if (failure != null && failure.getCause() instanceof NoClassDefFoundError) {
                 throw new HttpProblem(501, "this Java runtime lacks the module jdk.jfr");
+              }
+              if (failure != null) {
+                throw new CompletionException(Futures.unwrap(failure));
               }
               return reply;
             });
