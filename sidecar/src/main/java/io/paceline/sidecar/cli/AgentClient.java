@@ -135,7 +135,8 @@ final class AgentClient {
   }
 
   /**
-   * Reads a streaming response line by line until the agent ends it.
+   * Reads a streaming response line by line until the agent ends it, or standard output has lost
+   * its reader. The JVM ignores SIGPIPE, which ends other programs in a pipeline.
    *
    * @param silenceMax the read timeout; zero for none
    */
@@ -150,6 +151,9 @@ final class AgentClient {
               new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
         for (String next = lines.readLine(); next != null; next = lines.readLine()) {
           line.accept(next);
+          if (System.out.checkError()) {
+            return;
+          }
         }
       }
     } catch (IOException e) {

@@ -1,0 +1,37 @@
+package io.paceline.sidecar.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.sidecar.agent.Agent;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated("It replaces standard output.")
+class WatchCommandTest {
+  @Test
+  void a_watch_ends_when_its_output_has_no_reader() throws Exception {
+    PrintStream original = System.out;
+    PrintStream closed =
+        new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+    closed.close();
+    try (Agent agent = Agents.start("a", "")) {
+      List<String> words =
+          List.of("watch", "members", "--http-addr", "127.0.0.1:" + agent.httpAddress().getPort());
+      System.setOut(closed);
+
+      CompletableFuture<Integer> status =
+          CompletableFuture.supplyAsync(() -> PacelineCommand.run(words));
+
+      await().until(status::isDone);
+      assertThat(status).isCompletedWithValue(0);
+    } finally {
+      System.setOut(original);
+    }
+  }
+}
