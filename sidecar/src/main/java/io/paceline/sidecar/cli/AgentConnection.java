@@ -88,8 +88,15 @@ final class AgentConnection {
   }
 
   private String token() throws CommandFailure {
+    if (tokenFile == null) {
+      return "";
+    }
     try {
-      return tokenFile == null ? "" : SecretFile.read("token file", tokenFile).strip();
+      String secret = SecretFile.read("token file", tokenFile).strip();
+      if (secret.lines().count() > 1) { // The JDK's error for such a header would quote the secret.
+        throw SecretFile.unusable("token file", tokenFile, "it has more than one line");
+      }
+      return secret;
     } catch (KeyFileException e) {
       throw new CommandFailure(ExitCode.BAD_KEY, String.valueOf(e.getMessage()));
     }

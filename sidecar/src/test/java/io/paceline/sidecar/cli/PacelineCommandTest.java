@@ -8,6 +8,7 @@ import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.KeyFile;
 import io.paceline.testing.Promise;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -218,5 +219,16 @@ class PacelineCommandTest {
     assertThat(err.toString()).contains("did you mean --wan-join?");
     assertThat(run("validate", "--http-cert=file")).isEqualTo(2);
     assertThat(err.toString()).contains("did you mean --http-cert-file?");
+  }
+
+  @Test
+  void a_token_file_with_several_lines_is_rejected_without_showing_them(@TempDir Path folder)
+      throws IOException {
+    Path file = Secrets.write(folder.resolve("token"), "old-secret\nnew-secret\n");
+
+    int status = run("members", "--http-addr", "127.0.0.1:1", "--http-token-file", file.toString());
+
+    assertThat(err.toString()).contains("more than one line").doesNotContain("new-secret");
+    assertThat(status).isEqualTo(ExitCode.BAD_KEY.status());
   }
 }
