@@ -24,13 +24,17 @@ public final class Main {
     System.exit(status);
   }
 
-  /** For a small process that starts often. Properties set with {@code -D} take precedence. */
+  /**
+   * Tunes the libraries for a small process that starts often. Properties set with {@code -D} take
+   * precedence.
+   */
   private static void tuneLibraries() {
-    setIfAbsent("sun.net.inetaddr.ttl", "10"); // seconds, not 30: seeds are resolved every 15 s
+    // Seeds are resolved every 15 s, so the default cache time of 30 s is too long.
+    setIfAbsent("sun.net.inetaddr.ttl", "10");
 
     // No option has these types, whose classes picocli would load by reflection.
     setIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
-    setIfAbsent("picocli.disable.closures", "true"); // Groovy's
+    setIfAbsent("picocli.disable.closures", "true"); // Only Groovy has closures.
 
     // Unpooled buffers save a measured 80 ms of startup and 2.6 MB.
     setIfAbsent("io.netty.allocator.type", "unpooled");
@@ -44,7 +48,7 @@ public final class Main {
     setIfAbsent("jna.platform.library.path", "");
     setIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     File installed = new File(System.getProperty("java.home"), "lib/libjnidispatch.so");
-    if (!NativeImage.IS_RUNNING && installed.exists()) { // by deploy/launcher/build
+    if (!NativeImage.IS_RUNNING && installed.exists()) { // deploy/launcher/build installs it.
       setIfAbsent("jna.boot.library.path", installed.getParent());
       setIfAbsent("jna.nounpack", "true");
     }

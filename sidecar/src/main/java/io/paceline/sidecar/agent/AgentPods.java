@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent's use of {@link KubernetesPods}, which may be off. No class of that module is loaded
- * then, so this one has no lambda that names one.
+ * Connects the agent to {@link KubernetesPods}, if it has {@code --kubernetes-node}. Other agents
+ * must not load the classes of that module, so no lambda here may name one of them.
  */
 final class AgentPods implements AutoCloseable {
   private final @Nullable KubernetesPods pods;
@@ -24,7 +24,10 @@ final class AgentPods implements AutoCloseable {
     pods = config.isEmpty() ? null : KubernetesPods.connect(config.get());
   }
 
-  /** If it is off, this removes the pods of an earlier run, which nothing would keep current. */
+  /**
+   * Begins to register the pods. Without {@code --kubernetes-node}, it removes those of an earlier
+   * run instead, because nothing would keep them current.
+   */
   void registerIn(Paceline paceline) {
     if (pods != null) {
       pods.registerIn(paceline.node());

@@ -140,7 +140,10 @@ final class DefinedServices implements AutoCloseable {
     rememberChecks(defined.values(), allFilesValid && failures.isEmpty());
   }
 
-  /** Unless the registry matches the files, a check without a definition may be registered. */
+  /**
+   * Stores the IDs of the checks that came from files. Former IDs are kept until the registry
+   * matches the files, because their checks may still be registered.
+   */
   private void rememberChecks(Collection<Registration> defined, boolean registryMatches) {
     Set<String> known = new LinkedHashSet<>(registryMatches ? Set.of() : checkIds);
     defined.stream().flatMap(Registration::checkIds).forEach(known::add);

@@ -49,7 +49,10 @@ final class AgentCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** Scripts read the addresses from standard output, whose reader may be stalled. */
+  /**
+   * Shows the addresses, which scripts read from standard output. Another thread prints them,
+   * because a stalled reader must not block the agent.
+   */
   private static void announce(String banner) {
     if (AgentLog.isStructured()) {
       LoggerFactory.getLogger(Agent.class).info(banner);

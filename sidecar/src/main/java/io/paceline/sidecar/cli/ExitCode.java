@@ -35,7 +35,7 @@ enum ExitCode {
     return status;
   }
 
-  /** For the help and the documentation. */
+  /** Returns the explanation that the help and the documentation show. */
   String meaning() {
     return meaning;
   }

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A new gossip key, like {@code serf keygen}, or the whole file that {@code --key-file} reads. */
+/**
+ * Generates a gossip key, like {@code serf keygen}, or the whole file that {@code --key-file}
+ * reads.
+ */
 @Command(
     name = "keygen",
     description = {

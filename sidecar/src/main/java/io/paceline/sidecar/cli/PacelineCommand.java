@@ -252,7 +252,7 @@ public final class PacelineCommand implements Runnable {
     return code.status();
   }
 
-  /** For {@code --version}. */
+  /** Provides the text that {@code --version} prints. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -32,7 +32,10 @@ final class Preloading {
     done.exceptionally(failure -> null).join();
   }
 
-  /** These are 140 classes. Only the first DNS query needs them, so the start does not wait. */
+  /**
+   * Loads the 140 classes of dnsjava's record types. Only the first DNS query needs them, so the
+   * start does not wait.
+   */
   private static void loadRecordTypes() {
     Record.newRecord(Name.root, Type.SRV, DClass.IN);
   }

@@ -45,7 +45,8 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
         instances.add(shown(entry, entriesOf(service, overview, "Unhealthy")));
       }
     } catch (CommandFailure e) {
-      if (lost.isEmpty()) { // otherwise the loss is why the catalog is not current
+      // Lost instances can make the lookup fail. They are then the explanation that is wanted.
+      if (lost.isEmpty()) {
         throw e;
       }
     }

@@ -43,7 +43,10 @@ final class Systemd {
     }
   }
 
-  /** The JDK has no Unix datagram sockets. Only an agent under systemd loads these of Netty. */
+  /**
+   * Uses Netty's Unix datagram sockets, because the JDK has none. It is a separate class, so that
+   * only an agent under systemd loads them.
+   */
   private static final class Sender {
     static void send(String socket, String state) throws IOException, InterruptedException {
       String path = socket.replaceFirst("^@", "\0"); // the abstract namespace

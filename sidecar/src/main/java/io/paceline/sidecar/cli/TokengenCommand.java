@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A new token: its secret goes to standard output, its hash into the agent's file. */
+/** Generates a token. Its secret goes to standard output, and its hash into the agent's file. */
 @Command(
     name = "tokengen",
     description = {

@@ -55,7 +55,10 @@ final class WhyCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** A firewall or a wrong key may be the cause, although no history shows it. */
+  /**
+   * Lists the agent's own problems. A firewall or a wrong key may be the cause, although no history
+   * shows it.
+   */
   private static String ofAgent(JsonObject overview) {
     String lines =
         Stream.of("Problems", "Warnings")

@@ -73,7 +73,10 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /** Past the appender, which ignores an event that is logged while it handles another. */
+  /**
+   * Writes directly to standard error, because the appender ignores an event that is logged while
+   * it handles another.
+   */
   private static void reportDropped(
       Encoder<ILoggingEvent> encoder, LoggerContext context, String logger, long lines) {
     String text = "too many log lines from this source; dropped " + lines + " so far";

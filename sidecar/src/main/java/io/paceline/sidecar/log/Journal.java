@@ -21,7 +21,10 @@ public final class Journal {
     return IS_STDERR;
   }
 
-  /** A child process inherits the variable even if its output is redirected, so it is compared. */
+  /**
+   * Compares {@code $JOURNAL_STREAM} with the actual standard error, because a child process
+   * inherits the variable even if its output is redirected.
+   */
   private static boolean isStderr(@Nullable String deviceAndInode) {
     if (deviceAndInode == null) {
       return false;

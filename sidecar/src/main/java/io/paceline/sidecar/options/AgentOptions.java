@@ -189,7 +189,7 @@ public final class AgentOptions {
     return get(AgentSettings.LEAVE_ON_TERMINATE).orElse(leavesOnInterrupt());
   }
 
-  /** What the agent announces when it stops without leaving. */
+  /** Returns how long the agent asks its peers to wait when it stops without leaving. */
   public Optional<Duration> restartGrace() {
     // If the two signals differ in this way, the supervisor sends SIGINT only for a restart.
     boolean stopsOnlyToRestart = !leavesOnInterrupt() && leavesOnTerminate();

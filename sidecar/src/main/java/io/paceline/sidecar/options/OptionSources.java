@@ -106,7 +106,7 @@ public final class OptionSources {
     };
   }
 
-  /** YAML's double quotes, so that a value stays one value. */
+  /** Puts a value in double quotes, so that YAML does not interpret its characters. */
   private static String quoted(String value) {
     StringBuilder safe = new StringBuilder("\"");
     for (int i = 0; i < value.length(); i++) {

@@ -44,7 +44,7 @@ public final class OwnerToken implements AutoCloseable {
     this.dataDirectory = dataDirectory;
   }
 
-  /** The owner, if this is the secret. */
+  /** Returns the owner's identity if the client has sent the token's secret. */
   public Optional<Identity> identify(String guess) {
     return accepted.identify(guess);
   }
@@ -63,7 +63,7 @@ public final class OwnerToken implements AutoCloseable {
     if (directory != null && Arrays.equals(fileIn(directory).read(json.length + 1), json)) {
       return fileIn(directory).path();
     }
-    // Never the same temporary directory: after a cleanup, another user could have created it.
+    // A temporary directory is never reused: after a cleanup, another user could have created it.
     remove();
     directory =
         dataDirectory.isPresent() ? dataDirectory.get() : Files.createTempDirectory("paceline-");
