@@ -1,5 +1,7 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.validation.DisplayText;
+import java.util.Iterator;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
@@ -27,8 +29,18 @@ final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     JsonArray joined = new JsonArray();
-    for (String member : members) {
-      agent.client().put("/v1/agent/join/" + AgentClient.encode(member), "");
+    for (Iterator<String> rest = members.iterator(); rest.hasNext(); ) {
+      String member = rest.next();
+      try {
+        agent.client().put("/v1/agent/join/" + AgentClient.encode(member), "");
+      } catch (CommandFailure e) {
+        // As with "consul join", one member is enough.
+        if (e.exitCode() != ExitCode.REFUSED || (joined.isEmpty() && !rest.hasNext())) {
+          throw e;
+        }
+        System.err.println(DisplayText.line(member + ": " + e.getMessage()));
+        continue;
+      }
       joined.add(member);
       if (!agent.json()) {
         System.out.println("joined through " + member);
