@@ -71,7 +71,11 @@ export class Seen {
 
   troubles() {
     return {
-      agent: [...(this.overview.Problems ?? []), this.cluster.doubt].filter(Boolean),
+      agent: [
+        ...(this.overview.Problems ?? []),
+        this.overview.failure && `the list of problems could not be read (${this.overview.failure})`,
+        this.cluster.doubt,
+      ].filter(Boolean),
       members: this.members.filter(isTrouble),
       services: this.services.filter(isTrouble),
       datacenters: wanTroubles(this.wan),
