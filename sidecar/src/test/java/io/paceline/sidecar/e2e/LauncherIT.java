@@ -60,6 +60,15 @@ class LauncherIT {
   }
 
   @Test
+  @JvmOnly
+  void writes_utf_8_without_a_locale() throws IOException {
+    Path config = Files.writeString(directory.resolve("umlaut.yaml"), "zürich: true");
+    var command = new ProcessBuilder(launcher.get(0), "agent", "--config", config.toString());
+    command.environment().put("LC_ALL", "C");
+    assertThat(PacelineJar.finish(command).err()).contains("zürich");
+  }
+
+  @Test
   void registers_with_consul_over_tls() throws IOException {
     ConsulProcess.tls(directory, "ca", "create");
     ConsulProcess.tls(directory, "cert", "create", "-server");
