@@ -133,7 +133,8 @@ public final class LeaseApi {
   }
 
   private void hold(ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
-    renewals.put(id, reply);
+    // A renewal whose client has already disconnected must not replace the one that followed it.
+    renewals.merge(id, reply, (other, own) -> own.isDone() ? other : own);
     if (stopping) {
       reply.complete(STOPPING);
     }

@@ -1,5 +1,6 @@
 package io.paceline.http.routing;
 
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,8 @@ public final class HttpCaller {
   private final Predicate<String> isServerToken;
   private final Identity identity;
   private final AuditLog audit;
-  private @Nullable Runnable onDisconnect;
+  private final CompletableFuture<Void> disconnectAwaited = new CompletableFuture<>();
+  private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private volatile @Nullable String change = ""; // null if the request has changed nothing
   private volatile @Nullable Set<String> vettedServices; // null if there is no such restriction
 
@@ -113,17 +116,25 @@ public final class HttpCaller {
   }
 
   /**
-   * Runs the action if the client disconnects before the reply. Call it before the handler returns.
+   * Runs the action if the client disconnects before the reply, or at once if it has done so
+   * already. Any thread may call this, because a request may first have waited for something else,
+   * such as an ACL decision.
    */
   public void onDisconnect(Runnable action) {
-    onDisconnect = action;
+    disconnected.thenRun(LoggedTask.of(action));
+    disconnectAwaited.complete(null);
   }
 
   // The server's side.
 
   /** Whether the handler has called {@link #onDisconnect}. */
   public boolean awaitsDisconnect() {
-    return onDisconnect != null;
+    return disconnectAwaited.isDone();
+  }
+
+  /** Runs the action as soon as the handler has called {@link #onDisconnect}, on any thread. */
+  public void whenAwaitsDisconnect(Runnable action) {
+    disconnectAwaited.thenRun(action);
   }
 
   /** Forgets the headers. Thousands of blocking queries would keep theirs for minutes. */
@@ -133,8 +144,6 @@ public final class HttpCaller {
 
   /** Tells the handler that the client has disconnected. */
   public void disconnected() {
-    if (onDisconnect != null) {
-      onDisconnect.run();
-    }
+    disconnected.complete(null);
   }
 }

@@ -144,12 +144,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         next.rejection().isPresent()
             ? CompletableFuture.completedStage(next.rejection().get().reply())
             : handler.handle(next.call());
-    if (next.call().caller().awaitsDisconnect()) {
-      waiting = next.call().caller();
-      waiting.releaseHeaders();
-      if (queue.isEmpty()) {
-        ctx.read(); // NIO notices a closed connection only while it reads
-      }
+    HttpCaller caller = next.call().caller();
+    waiting = caller;
+    if (caller.awaitsDisconnect()) {
+      caller.releaseHeaders();
+    }
+    if (queue.isEmpty()) {
+      caller.whenAwaitsDisconnect(ctx::read); // NIO notices a closed connection only while it reads
     }
     Pending asked =
         new Pending(

@@ -105,6 +105,27 @@ class HttpServerTest {
   }
 
   @Test
+  void a_handler_that_holds_a_request_later_still_learns_of_the_disconnect() throws IOException {
+    CompletableFuture<HttpCall> asked = new CompletableFuture<>();
+    CompletableFuture<HttpReply> held = new CompletableFuture<>();
+    HttpHandler holdsTheFirst = call -> asked.complete(call) ? held : answer(call);
+    server.close();
+    server =
+        HttpServer.start(
+            LOOPBACK, holdsTheFirst, HttpSecurity.NONE, faults, LONG, LONG, new HeapBudget());
+    try (Socket client = connect(server)) {
+      client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
+      assertThat(asked).succeedsWithin(LONG);
+      // The server has one thread, so this response proves that the first handler has returned.
+      assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 200 ");
+    }
+
+    asked.join().caller().onDisconnect(() -> held.complete(HttpReply.empty()));
+
+    assertThat(held).succeedsWithin(LONG);
+  }
+
+  @Test
   void fragmented_request_is_reassembled() throws IOException {
     String query = "?q=" + "x".repeat(7_000); // several reads of the socket
     assertThat(exchange(GET_AND_CLOSE.replace("/x", "/x" + query)))
