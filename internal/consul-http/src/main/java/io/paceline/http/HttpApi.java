@@ -254,8 +254,8 @@ public final class HttpApi implements HttpHandler {
       Watchers watchers = new Watchers(Watchers.PATIENCE);
       catalog.addReceiver(watchers::caughtUp);
       routes.wrapped(
-          (path, right, read) -> watchers.tracking(federated.apply(read)),
-          new HealthApi(agent, blocking)::addTo);
+          (path, right, read) -> federated.apply(read),
+          new HealthApi(agent, blocking, watchers)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 
       new PrometheusTargetsApi(agent).addTo(routes);

@@ -36,7 +36,10 @@ public final class Watchers {
     this.patience = patience;
   }
 
-  /** Wraps the handler of a blocking query, and follows the watchers among its clients. */
+  /**
+   * Wraps the handler of a blocking query, and follows the watchers among its clients. The handler
+   * must wait for nothing but a change, because any pending reply counts as a held query.
+   */
   public HttpHandler tracking(HttpHandler read) {
     return call -> call.has(PARAMETER) ? track(call, read) : read.handle(call);
   }

@@ -10,6 +10,7 @@ import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
+import io.paceline.http.blocking.Watchers;
 import io.paceline.http.catalog.CatalogRead;
 import io.paceline.http.catalog.ImportingReads;
 import io.paceline.http.filter.ConsulFilters;
@@ -31,14 +32,16 @@ import java.util.stream.Stream;
 public final class HealthApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
+  private final Watchers watchers;
   private final ImportingReads imports;
   private final LatestInput members = new LatestInput();
   private final LatestInput checks = new LatestInput();
   private volatile LocalOutputs outputs;
 
-  public HealthApi(LocalAgent agent, BlockingQueries blocking) {
+  public HealthApi(LocalAgent agent, BlockingQueries blocking, Watchers watchers) {
     this.agent = agent;
     this.blocking = blocking;
+    this.watchers = watchers;
     this.imports = new ImportingReads(agent);
     this.outputs = new LocalOutputs(agent.name(), List.of());
   }
@@ -56,26 +59,26 @@ public final class HealthApi {
 
   /** A read that shows one service only. */
   private HttpHandler ofService(Function<HttpCall, HttpReply> read) {
-    return call ->
-        blocking.answer(
-            call,
-            read,
-            now -> withChecks(CatalogRead.inputs(now, call.rest()), outputs().of(call.rest())));
+    return watchers.tracking(
+        call ->
+            blocking.answer(
+                call,
+                read,
+                now ->
+                    withChecks(CatalogRead.inputs(now, call.rest()), outputs().of(call.rest()))));
   }
 
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
-    routes.get(
-        path,
-        Right.READ,
-        imports.ofAll(
-            call ->
-                blocking.answer(
-                    call,
-                    read,
-                    now ->
-                        List.of(
-                            withChecks(now.version(), ChangeToken.of(outputs())),
-                            agent.registry().nodeChecks()))));
+    HttpHandler held =
+        call ->
+            blocking.answer(
+                call,
+                read,
+                now ->
+                    List.of(
+                        withChecks(now.version(), ChangeToken.of(outputs())),
+                        agent.registry().nodeChecks()));
+    routes.get(path, Right.READ, imports.ofAll(watchers.tracking(held)));
   }
 
   /** A part of the catalog, and what {@link ShownChecks} adds to its instances. */

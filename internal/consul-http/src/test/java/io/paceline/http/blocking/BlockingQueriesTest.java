@@ -43,7 +43,7 @@ class BlockingQueriesTest {
   BlockingQueriesTest() {
     Router.Builder routes = Router.builder();
     new CatalogApi(agent.local, queries).addTo(routes);
-    new HealthApi(agent.local, queries).addTo(routes);
+    new HealthApi(agent.local, queries, new Watchers(Watchers.PATIENCE)).addTo(routes);
     router = routes.build();
     catalog.front().watchAll(snapshot -> queries.onChange(), Runnable::run);
   }

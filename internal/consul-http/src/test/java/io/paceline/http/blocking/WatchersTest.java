@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.http.TestAgent;
+import io.paceline.http.health.HealthApi;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,32 @@ final class WatchersTest {
 
     query(watchers, "watcher=a", new CompletableFuture<>());
     assertThat(caughtUp).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void a_watcher_is_behind_while_its_response_waits_for_an_acl_decision() {
+    try (TestAgent agent = new TestAgent("a")) {
+      Watchers watchers = new Watchers(Duration.ofHours(1));
+      BlockingQueries queries =
+          new BlockingQueries(agent.node.catalog(), Runnable::run, reply -> reply);
+      CompletableFuture<HttpReply> unfiltered = new CompletableFuture<>();
+      Router.Wrapper undecided =
+          (path, right, read) ->
+              call ->
+                  read.handle(call)
+                      .thenAccept(unfiltered::complete)
+                      .thenCompose(made -> new CompletableFuture<HttpReply>());
+      Router router =
+          Router.builder()
+              .wrapped(undecided, new HealthApi(agent.local, queries, watchers)::addTo)
+              .build();
+      assertThat(agent.node.catalog().ready()).succeedsWithin(TIMEOUT);
+
+      var unused = router.handle(TestAgent.call("GET", "/v1/health/service/web?watcher=a", ""));
+
+      assertThat(unfiltered).succeedsWithin(TIMEOUT);
+      assertThat(watchers.caughtUp()).isNotDone();
+    }
   }
 
   @Test
