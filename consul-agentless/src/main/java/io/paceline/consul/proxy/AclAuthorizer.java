@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the servers what a token may do (Consul: {@code ACLResolver}). Consul evaluates its own
@@ -44,6 +45,7 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int BATCH_MAX = 64;
 
   private static final int DECISIONS_MAX = 50_000;
+  private static final int TOKENS_MAX = 10_000;
   private static final int WAITING_MAX = 1_024;
 
   /** Takes at most half of the connections, which the registration also uses. */
@@ -69,6 +71,14 @@ public final class AclAuthorizer implements AutoCloseable {
   private final ServerGroup servers;
   private final Cache<Question, Decision> decisions =
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
+
+  /**
+   * The hashes of the tokens that the servers have accepted, and not rejected since. Only their
+   * decisions count, so rejecting an invented token needs no search through the decisions.
+   */
+  private final Cache<String, Boolean> accepted =
+      Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
+
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           THREADS,
@@ -136,7 +146,7 @@ public final class AclAuthorizer implements AutoCloseable {
     long now = servers.nanoTime();
     List<Question> open = new ArrayList<>();
     for (Question question : questions) {
-      Decision decision = decisions.getIfPresent(question);
+      Decision decision = cached(question);
       if (decision == null || now - decision.atNanos() >= TTL_NANOS) {
         open.add(question);
       } else if (!decision.allowed()) {
@@ -146,6 +156,12 @@ public final class AclAuthorizer implements AutoCloseable {
     return open;
   }
 
+  private @Nullable Decision cached(Question question) {
+    return accepted.getIfPresent(question.tokenHash()) == null
+        ? null
+        : decisions.getIfPresent(question);
+  }
+
   private void decide(ConsulToken token, List<Question> questions, Set<Permission> denied)
       throws ConsulException {
     List<Question> open = undecided(questions, denied); // an earlier caller may have asked
@@ -153,6 +169,7 @@ public final class AclAuthorizer implements AutoCloseable {
       List<Question> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
       try {
         List<Boolean> allowed = ask(token, batch);
+        accepted.put(batch.get(0).tokenHash(), true);
         for (int i = 0; i < batch.size(); i++) {
           remember(batch.get(i), allowed.get(i), denied);
         }
@@ -192,12 +209,11 @@ public final class AclAuthorizer implements AutoCloseable {
   private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
-      String deleted = questions.get(0).tokenHash();
-      decisions.asMap().keySet().removeIf(cached -> cached.tokenHash().equals(deleted));
+      accepted.invalidate(questions.get(0).tokenHash());
       throw failure;
     }
     for (Question question : questions) {
-      Decision earlier = decisions.getIfPresent(question);
+      Decision earlier = cached(question);
       if (earlier == null) {
         throw failure;
       }
