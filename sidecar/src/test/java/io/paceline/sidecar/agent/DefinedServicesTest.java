@@ -104,6 +104,30 @@ class DefinedServicesTest {
   }
 
   @Test
+  void a_restored_check_still_belongs_to_a_file_that_was_invalid_at_the_start(@TempDir Path data)
+      throws IOException {
+    restart(data);
+    reload();
+    defined.close();
+    Files.writeString(files.resolve("web.yaml"), "{service: [");
+    restart(data);
+    assertThat(defined.reload().join()).hasSize(1);
+    assertThat(registry.checks()).containsOnlyKeys("up");
+
+    Files.writeString(files.resolve("web.yaml"), "{service: {name: web, port: 80}}");
+    reload();
+
+    assertThat(registry.checks()).isEmpty();
+  }
+
+  private void restart(Path data) {
+    defined.close();
+    defined =
+        DefinedServices.start(
+            new ServiceDirectory(files, CheckTargets.THIS_HOST), registry, Optional.of(data));
+  }
+
+  @Test
   void a_file_inherits_no_check_from_another_registration_of_its_id() {
     HealthCheck planted = HealthCheck.ttl(Duration.ofHours(1)).id("planted").build();
     registry.register(ServiceInstance.builder("web").port(81).build(), List.of(planted)).join();
