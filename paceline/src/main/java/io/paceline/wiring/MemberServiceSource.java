@@ -164,6 +164,11 @@ public final class MemberServiceSource implements CatalogSource {
       }
       return known;
     }
+
+    @Override
+    public String toString() {
+      return SnapshotBuilder.describe(this);
+    }
   }
 
   /** Updates the service from the differences to the state of the previous call. Thread-safe. */

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.Map;
@@ -61,5 +62,10 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
   @Override
   public Collection<NodeEntry> nodes() {
     return own.nodes();
+  }
+
+  @Override
+  public String toString() {
+    return SnapshotBuilder.describe(this);
   }
 }

@@ -7,6 +7,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.RemoteCatalogs;
 import java.util.Collection;
@@ -137,6 +138,11 @@ final class LinkedSnapshots {
     @Override
     public Collection<NodeEntry> nodes() {
       return local.nodes();
+    }
+
+    @Override
+    public String toString() {
+      return SnapshotBuilder.describe(this);
     }
   }
 }

@@ -152,6 +152,16 @@ public final class SnapshotBuilder {
     return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
   }
 
+  /** Returns the text of any snapshot, with the number of instances of each service. */
+  public static String describe(CatalogSnapshot snapshot) {
+    List<String> services =
+        snapshot.services().stream()
+            .map(view -> view.service() + "=" + view.entries().size())
+            .toList();
+    return "CatalogSnapshot{version=%s, freshness=%s, nodes=%s, services=%s}"
+        .formatted(snapshot.version(), snapshot.freshness(), snapshot.nodes().size(), services);
+  }
+
   /** The instances at one node, by service. It takes one search in each service. */
   public static List<ServiceEntry> instancesAt(CatalogSnapshot snapshot, String node) {
     EntryKey from = new EntryKey(node, "");
@@ -270,6 +280,11 @@ public final class SnapshotBuilder {
     @Override
     public Collection<NodeEntry> nodes() {
       return nodes.values();
+    }
+
+    @Override
+    public String toString() {
+      return describe(this);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
@@ -77,5 +78,10 @@ record MergedSnapshot(
   @Override
   public Collection<NodeEntry> nodes() {
     return merged.nodes();
+  }
+
+  @Override
+  public String toString() {
+    return SnapshotBuilder.describe(this);
   }
 }

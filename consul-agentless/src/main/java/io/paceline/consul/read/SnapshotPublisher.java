@@ -300,5 +300,10 @@ final class SnapshotPublisher {
     public Collection<NodeEntry> nodes() {
       return read.nodes();
     }
+
+    @Override
+    public String toString() {
+      return SnapshotBuilder.describe(this);
+    }
   }
 }

@@ -470,5 +470,10 @@ final class ImportedCatalog {
     public Collection<NodeEntry> nodes() {
       return imported.nodes();
     }
+
+    @Override
+    public String toString() {
+      return SnapshotBuilder.describe(this);
+    }
   }
 }
