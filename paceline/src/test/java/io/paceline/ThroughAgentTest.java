@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.registry.CheckResult;
@@ -19,8 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +104,43 @@ final class ThroughAgentTest {
     assertThat(seen.id()).isEqualTo("orders@shop-1");
     assertThat(seen.address()).contains("10.0.0.7");
     assertThat(seen.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_watch_of_everything_shows_which_services_the_agent_doubts() throws IOException {
+    EmbeddedAgent agent = agent();
+    agent.member.register("orders", 8080);
+    agent.member.register("billing", 9090);
+    ServiceCatalog catalog = application("read", agent).catalog();
+    AtomicReference<CatalogSnapshot> seen = new AtomicReference<>(catalog.snapshot());
+    parts.add(catalog.watchAll(seen::set));
+    Callable<CatalogSnapshot> latest = seen::get;
+
+    agent.member.node().setIncompleteServices("test", Set.of("orders", "printer")).join();
+    CatalogSnapshot doubting =
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                latest,
+                now ->
+                    now.freshness().isCurrent()
+                        && !now.service("billing").isEmpty()
+                        && !now.service("orders").isEmpty()
+                        && !now.freshness("orders").isCurrent()
+                        && now.service("printer").isUnknown());
+    assertThat(doubting.freshness("billing").isCurrent()).isTrue();
+    assertThat(doubting.unknownServices())
+        .extracting(ServiceView::service)
+        .containsExactly("printer");
+    assertThat(doubting.toString())
+        .endsWith("freshness=current, nodes=1, services=[billing=1, consul=1, orders=1]}");
+
+    agent.member.node().setIncompleteServices("test", Set.of()).join();
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            latest,
+            now -> now.freshness("orders").isCurrent() && now.service("printer").isAbsent());
   }
 
   @Test
