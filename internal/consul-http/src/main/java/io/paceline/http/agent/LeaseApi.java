@@ -52,7 +52,7 @@ public final class LeaseApi {
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration REMOVE_AFTER = Duration.ofMinutes(1);
 
-  /** Enough for an application to connect again, if only its connection has ended. */
+  /** How long an instance stays after a disconnect, so that its application can connect again. */
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
 
   /** An application waits for acknowledgements at its next agent, before it deregisters here. */
@@ -197,7 +197,7 @@ public final class LeaseApi {
     return SharedThreads.completeAfter(MOVE_TIME, known, null);
   }
 
-  /** An expired lease has no application that could move. */
+  /** Returns whether any lease is alive. An expired one has no application that could move. */
   private boolean hasLeases() {
     return registry.registrations().stream()
         .flatMap(instance -> instance.check(CHECK_PREFIX + instance.id()).stream())

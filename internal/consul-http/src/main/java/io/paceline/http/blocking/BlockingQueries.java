@@ -81,7 +81,7 @@ public final class BlockingQueries {
    */
   public CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
-    // With all its headers, so that a cached response is not copied for each client.
+    // The response is cached with all its headers, so that it is not copied for each client.
     Function<HttpCall, HttpReply> indexed =
         asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
     long index = index(call);
@@ -147,7 +147,7 @@ public final class BlockingQueries {
     private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
   }
 
-  /** Equal queries: a change costs one read for all of them. */
+  /** A group of equal queries, for which a change costs only one read. */
   private final class Group {
     private final Awaited key;
     private final HttpCall call;
@@ -220,7 +220,7 @@ public final class BlockingQueries {
     }
   }
 
-  /** 0 if there is none: nothing has been seen yet. */
+  /** Returns the value of {@code ?index=}, or 0 if the request has none. */
   public static long index(HttpCall call) {
     String text = call.parameter("index").orElse("");
     if (text.isEmpty()) {

@@ -122,7 +122,7 @@ public final class CatalogApi {
     return HttpReply.json(call, ordered);
   }
 
-  /** None: the registration of a proxy or a gateway is rejected. */
+  /** Returns no instances, because the agent rejects the registration of proxies and gateways. */
   private HttpReply meshInstances(HttpCall call) {
     return new CatalogRead(call, agent).replyOfService(call.rest(), List.of());
   }

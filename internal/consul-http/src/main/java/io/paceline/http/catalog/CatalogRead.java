@@ -50,7 +50,7 @@ public final class CatalogRead {
   private final Duration maxStale;
   private final Optional<RemoteDatacenter> remote;
 
-  /** Of the other datacenters that a failover has considered. */
+  /** The combined freshness of the other datacenters that a failover has considered. */
   private final Freshness others;
 
   /**
@@ -309,7 +309,7 @@ public final class CatalogRead {
     return new ConvertedList<>(entries, toJson);
   }
 
-  /** Not anonymous, because Gson would write that as null. */
+  /** This class has a name, because Gson writes instances of anonymous classes as null. */
   private static final class ConvertedList<T> extends AbstractList<Object> {
     private final List<T> entries;
     private final Function<T, ?> toJson;

@@ -91,7 +91,7 @@ public final class ImportingReads {
     return agent.catalog().service(service).freshness().isUnknown();
   }
 
-  /** A query may be held for longer than the catalog keeps what is not in use. */
+  /** Keeps the services loaded while a query is held, because they could expire meanwhile. */
   private CompletionStage<HttpReply> retaining(
       List<String> services, Scope scope, HttpCall call, CompletionStage<HttpReply> reply) {
     if (!call.has("index")) {

@@ -84,7 +84,7 @@ public final class ChangesApi {
     return CompletableFuture.completedStage(HttpReply.following("text/event-stream", stream));
   }
 
-  /** All, unless {@code ?topic=} names some. */
+  /** Returns the topics that {@code ?topic=} names, or all if the request names none. */
   private static Set<ChangeFeed.Topic> topics(HttpCall call) {
     Set<ChangeFeed.Topic> topics = EnumSet.noneOf(ChangeFeed.Topic.class);
     for (String name : call.parameters("topic")) {

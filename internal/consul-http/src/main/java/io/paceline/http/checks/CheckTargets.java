@@ -40,7 +40,7 @@ public final class CheckTargets {
         : blocks.stream().anyMatch(block -> block.contains(address));
   }
 
-  /** Looked up each time: a host's addresses change while it runs. */
+  /** Asks the operating system each time, because a host's addresses change while it runs. */
   private static boolean isOfThisHost(InetAddress address) {
     try {
       return address.isLoopbackAddress()

@@ -150,7 +150,7 @@ public final class ClusterApi {
 
   private record Answer(String from, String payload) {}
 
-  /** Deletions come first. */
+  /** A change of the member's tags. The deletions are applied first. */
   @Ignored(unknownFields = true)
   private record TagChange(Map<String, String> set, List<String> delete) {}
 

@@ -67,7 +67,7 @@ public record MemberJson(
         member.suspect() ? Boolean.TRUE : null);
   }
 
-  /** Serf's number. */
+  /** Returns the number that Serf uses for this status. */
   private static int status(MemberStatus status) {
     return switch (status) {
       case ALIVE -> 1;

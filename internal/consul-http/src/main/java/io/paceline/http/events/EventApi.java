@@ -63,7 +63,7 @@ public final class EventApi {
         QueryIndexes.HEADER, seen, call, asked -> reply(asked, log.list(name)), now -> log.added());
   }
 
-  /** Never 0, which would mean that the client has seen nothing. */
+  /** Returns the list's index. It is never 0, which means that a client has seen nothing. */
   private static long index(List<EventLog.Entry> entries) {
     return entries.isEmpty() ? 1 : entries.get(entries.size() - 1).index();
   }

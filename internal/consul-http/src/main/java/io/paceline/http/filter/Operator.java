@@ -23,7 +23,7 @@ enum Operator {
     return this == NOT_EQUAL || this == HAS_NOT || this == NOT_EMPTY || this == NOT_MATCHES;
   }
 
-  /** Of an operator and its opposite, the one that is not negative. */
+  /** Returns the positive form of this operator. */
   Operator positive() {
     return switch (this) {
       case EQUAL, NOT_EQUAL -> EQUAL;

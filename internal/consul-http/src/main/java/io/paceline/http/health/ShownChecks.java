@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
 public final class ShownChecks {
-  /** It passes for every member that is in the catalog. */
+  /** Consul's liveness check, which passes for every member that is in the catalog. */
   private static final CheckReport SERF_HEALTH =
       CheckReport.builder("serfHealth", HealthStatus.PASSING)
           .name("Serf Health Status")

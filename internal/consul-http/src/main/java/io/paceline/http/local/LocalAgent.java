@@ -59,7 +59,7 @@ public record LocalAgent(
     return ownServices(registry);
   }
 
-  /** Without the services of external nodes. */
+  /** Returns the registered services, except those of external nodes. */
   public static List<ServiceInstance> ownServices(ServiceRegistry registry) {
     return registry.registrations().stream()
         .filter(service -> service.externalNode().isEmpty())

@@ -75,7 +75,7 @@ record AclFilter(HttpCall call, Bytes body) {
         && (local || name(entry, "Node").map(name -> allowed.test(readNode(name))).orElse(true));
   }
 
-  /** The field has the name, or an object with a field of the same name. */
+  /** Returns the name in a field, such as {@code Node}, or in the nested {@code Node.Node}. */
   private static Optional<String> name(JsonObject entry, String field) {
     JsonElement value = entry.get(field);
     if (value == null || value.isJsonNull()) {

@@ -33,7 +33,7 @@ public final class PassThrough implements AutoCloseable {
   private static final ConsulRequest LEADER =
       ConsulRequest.get(Duration.ofSeconds(5), "status", "leader");
 
-  /** Half of the proxy's 16 threads for requests that do not block. */
+  /** Slow clients may occupy half of the proxy's 16 threads for requests that do not block. */
   private static final int SLOW_CLIENTS_MAX = 8;
 
   private final Semaphore slowClients = new Semaphore(SLOW_CLIENTS_MAX);
@@ -175,7 +175,7 @@ public final class PassThrough implements AutoCloseable {
         });
   }
 
-  /** With the default token unless the caller has one. */
+  /** Starts a forwarded request with the caller's token, or else with the default token. */
   private ForwardedRequest.Builder builder(HttpCall call) {
     ForwardedRequest.Builder request =
         ForwardedRequest.builder(call.method(), call.path())
@@ -193,7 +193,10 @@ public final class PassThrough implements AutoCloseable {
         reply, BlockingQueries.blockingTime(call).isZero() ? slowClients : new Semaphore(1));
   }
 
-  /** 500 as from a Consul agent without servers: the locks of the official client retry on it. */
+  /**
+   * Turns a failure into a reply. Like a Consul agent without servers, it uses status 500, on which
+   * the locks of the official client retry.
+   */
   private static HttpReply failed(Throwable failure) {
     if (Futures.unwrap(failure) instanceof HttpProblem refusal) {
       return refusal.reply();

@@ -231,7 +231,7 @@ public final class ScopedRegistry {
         || checkId.startsWith(SERVICE_MAINTENANCE);
   }
 
-  /** In lower case, and without the copies of an external node's checks in its services. */
+  /** Returns a record's check IDs in lower case, except those copied from its external node. */
   private static Set<String> checkIds(ServiceInstance record) {
     return record.checks().stream()
         .filter(check -> !check.isNodeCheck() || NodeRecord.is(record))

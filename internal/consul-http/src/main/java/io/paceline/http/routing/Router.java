@@ -61,7 +61,7 @@ public final class Router implements HttpHandler {
     } catch (RuntimeException | Error e) {
       reply = CompletableFuture.failedStage(e);
     }
-    // not the call: thousands of blocking queries would keep theirs for minutes
+    // The call is not captured, because thousands of blocking queries would keep theirs.
     String method = call.method();
     String path = call.path();
     return reply.exceptionally(failure -> failed(method, path, failure));

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ClientAuditLog implements AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-  /** Two kinds, so that a flood without a token does not hide the refusal of a token. */
+  /** Anonymous refusals are counted apart, so that a flood of them hides no refusal of a token. */
   private static final String ANONYMOUS = "request refused: no known token";
 
   private static final String TOKEN = "request refused: the token lacks a right";

@@ -110,7 +110,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Without the query, which may hold a token. */
+  /** Counts a rejected request. Its query is not logged, because it may hold a token. */
   private void count(ChannelHandlerContext ctx, Rejection cause, HttpCall call) {
     if (cause == Rejection.BODY_WITHOUT_RIGHT) {
       call.auditRefusal("lacks the rights register and operate");
@@ -300,7 +300,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof DecoderException && cause.getCause() != null) {
-      // only the class: the message may contain request data, such as a token
+      // Only the class is logged, because the message may contain request data, such as a token.
       String reason = cause.getCause().getClass().getSimpleName();
       faults.count("connection closed: TLS or HTTP error", ctx.channel().remoteAddress(), reason);
     } else if (cause instanceof IOException || cause.getCause() instanceof IOException) {

@@ -19,7 +19,7 @@ final class HttpLimits {
   /** A stream is charged only while it has more unsent bytes than this. */
   static final WriteBufferWaterMark STREAM_WATER_MARK = new WriteBufferWaterMark(8 << 10, 16 << 10);
 
-  /** The part of a request's head that its connection pays for. */
+  /** This much of a request's head is not charged, because the connection's charge covers it. */
   static final int HEAD_BYTES_FREE = 1 << 10;
 
   /**
@@ -37,10 +37,13 @@ final class HttpLimits {
 
   static final int QUERY_PARAMETERS_MAX = 64;
 
-  /** What a connection with a small request takes. */
+  /** The memory that a connection with a small request takes. */
   static final int CONNECTION_BYTES = 5 << 10;
 
-  /** Each costs a file descriptor. A small heap allows fewer, and one source address gets half. */
+  /**
+   * The limit on connections, each of which costs a file descriptor. A small heap allows fewer, and
+   * one source address gets half.
+   */
   static final int CONNECTIONS_MAX = 10_240;
 
   /** The connections at the address for metrics and probes. */

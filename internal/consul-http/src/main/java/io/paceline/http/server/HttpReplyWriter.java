@@ -57,7 +57,7 @@ final class HttpReplyWriter {
     return writer.sent;
   }
 
-  /** Nearly always the socket takes it at once, and nothing is charged. */
+  /** Writes a small reply. The socket nearly always takes it at once, so nothing is charged. */
   private static ChannelFuture writeSmall(
       ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
     HttpResponse response =

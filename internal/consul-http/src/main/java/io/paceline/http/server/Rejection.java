@@ -34,7 +34,7 @@ enum Rejection {
     return HttpReply.text(status, sentence);
   }
 
-  /** For counter and log. */
+  /** Returns the text under which this rejection is counted and logged. */
   String kind() {
     return kind;
   }

@@ -46,7 +46,7 @@ final class RequestReader {
       boolean keepAlive,
       BooleanSupplier tokenIsCurrent) {}
 
-  /** A value of a parsed body, such as a tag, until the request is answered. */
+  /** The memory that one parsed value, such as a tag, takes until the request is answered. */
   private static final int VALUE_HEAP_BYTES = 64;
 
   private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)");

@@ -42,7 +42,7 @@ final class ResponseBudget {
 
   private final Map<Channel, Hold> holds = new LinkedHashMap<>(); // the longest wait first
 
-  /** By a body, or by a channel for its buffers. */
+  /** The key is a response body, or a channel if the charge is for its buffers. */
   private final IdentityHashMap<Object, Charge> charges = new IdentityHashMap<>();
 
   private @Nullable Object beyondBudget;

@@ -75,7 +75,7 @@ final class StreamWriter {
     }
   }
 
-  /** While the socket is full, the source fills the stream. */
+  /** Charges the whole buffer of the stream, which its source fills while the socket is full. */
   private boolean chargeBacklog() {
     long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.BYTES_MAX;
     return budget.take(ctx.channel(), Bytes.EMPTY, bytes);

@@ -53,7 +53,7 @@ public final class MissingStoreApi {
     return reply;
   }
 
-  /** Without the rest of the path: the ID of a session or a prepared query grants access. */
+  /** Logs only the API's name, because the rest of the path may have an ID that grants access. */
   private synchronized void warn(String api) {
     TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
     if (ofApi.tryTake(System.nanoTime())) {
