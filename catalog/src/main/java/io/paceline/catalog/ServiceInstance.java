@@ -76,31 +76,31 @@ public abstract class ServiceInstance {
    */
   public abstract boolean enableTagOverride();
 
-  /** Returns the contents of its TXT record (RFC 6763 section 6). */
+  /** Returns the contents of the instance's TXT record (RFC 6763 section 6). */
   public abstract TxtAttributes attributes();
 
-  /** Returns consul's service meta: key-value metadata, which DNS does not show by default. */
+  /** Returns Consul's service meta: key-value metadata, which DNS does not show by default. */
   public abstract Map<String, String> meta();
 
-  /** Returns its share of the traffic. */
+  /** Returns the instance's share of the traffic. */
   public abstract Weights weights();
 
-  /** Returns its failure domain, for zone preference. */
+  /** Returns the instance's failure domain, for zone preference. */
   public abstract Optional<String> zone();
 
   /** Returns when the instance's drain time ends, or empty if it is not draining. */
   public abstract Optional<Instant> drainingUntil();
 
-  /** Returns the time over which its weight ramps up. */
+  /** Returns the time over which the instance's weight ramps up. */
   public abstract Duration warmUp();
 
   /** Returns the start of the warm-up. Registration fills it in if there is a warm-up. */
   public abstract Optional<Instant> startedAt();
 
-  /** Returns the last results of its health checks. */
+  /** Returns the last results of the instance's health checks. */
   public abstract List<CheckReport> checks();
 
-  /** Returns the worst status of its checks; passing if it has none. */
+  /** Returns the worst status of the instance's checks, or passing if it has none. */
   public HealthStatus health() {
     HealthStatus worst = HealthStatus.PASSING;
     for (int i = 0; i < checks().size(); i++) { // lookups call this, and an iterator would allocate

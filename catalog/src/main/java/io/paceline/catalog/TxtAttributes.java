@@ -114,8 +114,9 @@ public abstract class TxtAttributes {
   }
 
   /**
-   * The strings, each after its length, as in the data of a TXT record (RFC 1035 section 3.3.14).
-   * Every member holds the attributes of all instances, and objects would take ten times the room.
+   * Returns the strings, each prefixed with its length, as in the data of a TXT record (RFC 1035
+   * section 3.3.14). Every member holds the attributes of all instances, and objects would take ten
+   * times the room.
    */
   abstract Bytes data();
 

@@ -60,12 +60,12 @@ public final class AsciiTrie<V> {
     return (AsciiTrie<V>) EMPTY;
   }
 
-  /** The values, ordered by their names in {@link Names#ORDER}. */
+  /** Returns the values, ordered by their names in {@link Names#ORDER}. */
   public List<V> values() {
     return values;
   }
 
-  /** The value of a name, without allocation. */
+  /** Returns the value of a name, without allocation. */
   public @Nullable V get(String key) {
     int hash = hash(key);
     Slot<V> slot = root;
@@ -76,14 +76,14 @@ public final class AsciiTrie<V> {
     return found == null ? null : found.value;
   }
 
-  /** This map with a name set to a value, which may replace another one. */
+  /** Returns this map with a name set to a value, which may replace another one. */
   public AsciiTrie<V> with(String key, V value) {
     Leaf<V> leaf = new Leaf<>(hash(key), key, value, null);
     return new AsciiTrie<>(
         root == null ? leaf : put(root, leaf, 0), sorted.with(Names.lowerCase(key), value));
   }
 
-  /** This map without a name; this same map if it does not have it. */
+  /** Returns this map without a name; this same map if it does not have it. */
   public AsciiTrie<V> without(String key) {
     if (root == null || get(key) == null) {
       return this;

@@ -14,12 +14,14 @@ public final class Multiset<E extends Comparable<E>> {
     this.size = size;
   }
 
-  /** A multiset without elements. */
+  /** Returns a multiset without elements. */
   public static <E extends Comparable<E>> Multiset<E> empty() {
     return new Multiset<E>(SortedTree.empty(), 0);
   }
 
-  /** This multiset with more occurrences of an element, or fewer if the number is negative. */
+  /**
+   * Returns this multiset with more occurrences of an element, or fewer if the number is negative.
+   */
   public Multiset<E> plus(E element, int occurrences) {
     int before = count(element);
     int count = Math.max(0, before + occurrences);
@@ -28,13 +30,13 @@ public final class Multiset<E extends Comparable<E>> {
         size + count - before);
   }
 
-  /** How often an element occurs. */
+  /** Returns how often an element occurs. */
   public int count(E element) {
     Counted<E> known = counts.get(element);
     return known == null ? 0 : known.count();
   }
 
-  /** The occurrences of all elements together. */
+  /** Returns the occurrences of all elements together. */
   public int size() {
     return size;
   }
@@ -44,7 +46,7 @@ public final class Multiset<E extends Comparable<E>> {
     return counts.get(element) != null;
   }
 
-  /** The distinct elements in ascending order: a view, made in constant time. */
+  /** Returns the distinct elements in ascending order: a view, made in constant time. */
   public List<E> elements() {
     return counts.values(Counted::element);
   }

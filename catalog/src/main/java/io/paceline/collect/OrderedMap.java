@@ -36,7 +36,7 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     index = list.size() > SCANNED_MAX ? list.stream().collect(toMap(Entry::getKey, e -> e)) : null;
   }
 
-  /** An immutable copy in the map's iteration order. */
+  /** Returns an immutable copy in the map's iteration order. */
   @SuppressWarnings("unchecked") // an immutable map can safely be widened
   public static <K, V> OrderedMap<K, V> copyOf(Map<? extends K, ? extends V> map) {
     if (map instanceof OrderedMap) {

@@ -37,14 +37,14 @@ public final class SortedTree<K extends Comparable<K>, V> {
     this.root = root;
   }
 
-  /** A map without entries. */
+  /** Returns a map without entries. */
   public static <K extends Comparable<K>, V> SortedTree<K, V> empty() {
     return new SortedTree<>(EMPTY);
   }
 
   /**
-   * The map of values that are ordered by their distinct keys. If they are the {@link #values()} of
-   * a map with the same keys, this takes constant time.
+   * Returns the map of values that are ordered by their distinct keys. If they are the {@link
+   * #values()} of a map with the same keys, this takes constant time.
    */
   public static <K extends Comparable<K>, V> SortedTree<K, V> of(
       Collection<V> values, Function<V, K> key) {
@@ -75,8 +75,8 @@ public final class SortedTree<K extends Comparable<K>, V> {
   }
 
   /**
-   * The differences between two sorted collections, in their order. Between the values of two
-   * versions of a tree, each takes O(log n) to find; other collections are read completely.
+   * Returns the differences between two sorted collections, in their order. Between the values of
+   * two versions of a tree, each takes O(log n) to find; other collections are read completely.
    *
    * @param difference gets the old and the new element; null stands for an absent one
    */
@@ -110,12 +110,15 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return differences;
   }
 
-  /** Most elements are shared between the versions, and need not be read. */
+  /** Compares two elements. Most are the same object in both versions, and need not be read. */
   private static <T> int compare(T a, T b, Comparator<? super T> order) {
     return a == b ? 0 : order.compare(a, b);
   }
 
-  /** How many elements from these positions on are equal because two maps share them; may be 0. */
+  /**
+   * Returns how many elements from these positions on are equal because two maps share them; may be
+   * 0.
+   */
   private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
         && second instanceof Values<?, ?> other
@@ -134,12 +137,12 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return a == null || b == null ? 0 : a.size;
   }
 
-  /** The number of entries. */
+  /** Returns the number of entries. */
   public int size() {
     return root.size;
   }
 
-  /** The value of a key, without allocation. */
+  /** Returns the value of a key, without allocation. */
   @SuppressWarnings("unchecked") // leaves hold only values
   public @Nullable V get(K key) {
     Node node = root;
@@ -150,13 +153,13 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return at < 0 ? null : (V) node.items[at];
   }
 
-  /** This map with a key set to a value, which may replace another one. */
+  /** Returns this map with a key set to a value, which may replace another one. */
   public SortedTree<K, V> with(K key, V value) {
     Node[] parts = root.with(key, value).splitIfWide();
     return new SortedTree<>(parts.length == 1 ? parts[0] : Node.of(false, firstKeys(parts), parts));
   }
 
-  /** This map without a key; this same map if it does not have it. */
+  /** Returns this map without a key; this same map if it does not have it. */
   public SortedTree<K, V> without(K key) {
     if (get(key) == null) {
       return this;
@@ -168,7 +171,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return new SortedTree<>(rest);
   }
 
-  /** The values in the order of their keys: an immutable view, made in constant time. */
+  /** Returns the values in the order of their keys: an immutable view, made in constant time. */
   public List<V> values() {
     return values(Function.identity());
   }
@@ -178,14 +181,15 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return new Values<>(root, part);
   }
 
-  /** The values from one key, inclusive, to another, exclusive. */
+  /** Returns the values from one key, inclusive, to another, exclusive. */
   public List<V> range(K from, K to) {
     return values().subList(root.countBelow(from), root.countBelow(to));
   }
 
   /**
-   * Up to {@code count} different values that pass the filter, chosen uniformly at random. This is
-   * a Fisher-Yates shuffle that stops early, and stores only the positions that it has swapped.
+   * Returns up to {@code count} different values that pass the filter, chosen uniformly at random.
+   * This is a Fisher-Yates shuffle that stops early, and stores only the positions that it has
+   * swapped.
    */
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter) {
     return random(random, count, filter, size());
@@ -259,7 +263,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return count;
     }
 
-    /** The largest node that begins with the value at a position, if any. */
+    /** Returns the largest node that begins with the value at a position, if any. */
     @Nullable Node startingAt(int position) {
       if (position == 0 || leaf) {
         return position == 0 ? this : null;
@@ -282,7 +286,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
           at < 0 ? -at - 1 : at, at < 0 ? 0 : 1, new Object[] {key}, new Object[] {value});
     }
 
-    /** The key must be present. */
+    /** Returns a copy without the key, which must be present. */
     Node without(Object key) {
       int at = childFor(key);
       return leaf || child(at).size == 1

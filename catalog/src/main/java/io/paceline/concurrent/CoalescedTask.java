@@ -27,7 +27,7 @@ public final class CoalescedTask {
   private final Runnable task;
   private final Executor executor;
 
-  /** The thread that raises it from 0 submits the task. */
+  /** The number of pending wake-ups. The thread that raises it from 0 submits the task. */
   private final AtomicInteger wakeUps = new AtomicInteger();
 
   /** Completed by the next run that begins. Shared, so that a blocked task costs one future. */
@@ -38,7 +38,8 @@ public final class CoalescedTask {
   private volatile boolean closed;
 
   /**
-   * A task that waits for its first wake-up. It runs with the caller's context class loader.
+   * Creates a task that waits for its first wake-up. It runs with the caller's context class
+   * loader.
    *
    * @param listener its name in the log, such as "a membership listener"
    * @param task calls the listener through {@link #call}
@@ -86,7 +87,7 @@ public final class CoalescedTask {
     }
   }
 
-  /** No further {@link #call} reaches the listener. */
+  /** Closes the task, so that no further {@link #call} reaches the listener. */
   public void close() {
     closed = true;
   }

@@ -11,7 +11,7 @@ public final class ContextLoader {
 
   private ContextLoader() {}
 
-  /** That of the calling thread. */
+  /** Captures the context class loader of the calling thread. */
   public static ContextLoader capture() {
     return new ContextLoader();
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** What {@link CompletableFuture} lacks. */
+/** Operations that {@link CompletableFuture} lacks. */
 public final class Futures {
   /** Shared, so that a call with nothing to wait for allocates nothing. */
   public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -35,7 +35,9 @@ public final class Futures {
         });
   }
 
-  /** The failure without the {@link CompletionException} that a dependent stage wraps it in. */
+  /**
+   * Returns the failure without the {@link CompletionException} that a dependent stage wraps it in.
+   */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;

@@ -34,7 +34,9 @@ public final class LoggedTask implements Runnable {
     }
   }
 
-  /** Also the handler for what ends one of our threads. */
+  /**
+   * Logs what a task has thrown. It is also the uncaught exception handler of Paceline's threads.
+   */
   static void log(Thread thread, Throwable thrown) {
     LOG.error("internal error in a task on thread {}", thread.getName(), thrown);
   }

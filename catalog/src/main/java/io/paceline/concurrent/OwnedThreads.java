@@ -23,17 +23,17 @@ public final class OwnedThreads implements ThreadFactory {
   private final ThreadFactory factory;
   private final List<Thread> threads = new ArrayList<>(); // guarded by this
 
-  /** Plain threads, all under one name. */
+  /** Creates a factory for plain threads that all have this name. */
   public OwnedThreads(String name) {
     this(work -> new Thread(work, name));
   }
 
-  /** Threads whose type and name the factory chooses. */
+  /** Creates an owner for the threads of the given factory, which chooses their type and name. */
   public OwnedThreads(ThreadFactory factory) {
     this.factory = factory;
   }
 
-  /** A single daemon thread, not yet started. */
+  /** Creates a single daemon thread, not yet started. */
   public static Thread daemon(String name, Runnable work) {
     return new OwnedThreads(name).newThread(work);
   }

@@ -58,7 +58,10 @@ public final class SharedThreads {
 
     private Lease() {}
 
-    /** The last lease waits for the end of the threads, for up to a second. Idempotent. */
+    /**
+     * Releases the lease. Releasing the last one waits up to a second for the threads to end.
+     * Idempotent.
+     */
     @Override
     public void close() {
       if (open.getAndSet(false) && addLeases(-1) == 0) {
@@ -68,7 +71,7 @@ public final class SharedThreads {
     }
   }
 
-  /** A new lease. */
+  /** Returns a new lease. */
   public static Lease lease() {
     addLeases(1);
     return new Lease();
@@ -129,7 +132,10 @@ public final class SharedThreads {
     EXECUTOR.execute(() -> future.completeExceptionally(cause));
   }
 
-  /** The thread is shared, so it inherits no thread locals or class loader from its creator. */
+  /**
+   * Creates a shared thread, which inherits neither thread locals nor a class loader from its
+   * creator.
+   */
   private static Thread newThread(Runnable task) {
     String name = "paceline-shared-" + STARTED.incrementAndGet();
     Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);

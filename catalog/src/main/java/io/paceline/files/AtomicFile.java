@@ -31,7 +31,7 @@ public final class AtomicFile {
     this.path = path;
   }
 
-  /** The location of the file. */
+  /** Returns the location of the file. */
   public Path path() {
     return path;
   }
@@ -62,7 +62,10 @@ public final class AtomicFile {
     syncDirectory();
   }
 
-  /** Without this, a power loss could undo the rename. The content is in place either way. */
+  /**
+   * Syncs the directory, so that a power loss cannot undo the rename. A failure is only logged,
+   * because the content is already in place.
+   */
   private void syncDirectory() {
     Path directory = path.toAbsolutePath().resolveSibling(".");
     boolean interrupted = Thread.interrupted(); // it would close the channel
@@ -100,7 +103,9 @@ public final class AtomicFile {
     }
   }
 
-  /** Permissions for a new file or directory, if the file system supports POSIX permissions. */
+  /**
+   * Returns permissions for a new file or directory, if the file system supports POSIX permissions.
+   */
   public static FileAttribute<?>[] ownerOnly(String permissions) {
     if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
       return new FileAttribute<?>[0];

@@ -21,15 +21,15 @@ public final class FileProblem {
   private FileProblem() {}
 
   /**
-   * The reason and, where it is known, the remedy, without the name of the file: {@code it does not
-   * exist}.
+   * Returns the reason and, where it is known, the remedy, without the name of the file: {@code it
+   * does not exist}.
    */
   public static String describe(Path file, IOException e) {
     return describe(file, file, e);
   }
 
   /**
-   * As above, for a file in a directory of this process.
+   * Like {@link #describe(Path, IOException)}, for a file in a directory of this process.
    *
    * @param owned what the process must own to use the file: the file itself, or its directory
    */
@@ -50,7 +50,10 @@ public final class FileProblem {
     return reason == null ? e.toString() : reason;
   }
 
-  /** The usual cause: another user has started the program once, or has written the file. */
+  /**
+   * Suggests a remedy for denied access, based on the file's owner. Usually another user has run
+   * the program before, or has written the file.
+   */
   private static String owner(Path file, Path owned) {
     for (@Nullable Path at = file; at != null; at = at.getParent()) {
       try {
@@ -69,7 +72,10 @@ public final class FileProblem {
     return "";
   }
 
-  /** The JVM's own property has no name for a user without an entry in /etc/passwd. */
+  /**
+   * Returns the user that this process runs as. The JVM's own property has no name for a user
+   * without an entry in /etc/passwd.
+   */
   private static String user() {
     try {
       return Files.getOwner(Path.of("/proc/self")).getName();

@@ -90,7 +90,10 @@ public final class FollowedFile<T> implements Supplier<T> {
     this.version = first;
   }
 
-  /** A renewal replaces one file after the other, so the first read may have mixed two versions. */
+  /**
+   * Reads the first version, and retries once if it is invalid and has changed. A renewal replaces
+   * one file after the other, so a read may mix two versions.
+   */
   private static <C, T> Version<T> firstVersion(Source<C> source, Parser<C, T> parser)
       throws IOException {
     C first = source.read();
@@ -105,7 +108,7 @@ public final class FollowedFile<T> implements Supplier<T> {
     }
   }
 
-  /** The last valid value. */
+  /** Returns the last valid value. */
   @Override
   public T get() {
     long nowNanos = nanoTime.getAsLong();

@@ -10,7 +10,7 @@ import java.util.Collection;
 public final class RendezvousRank {
   private RendezvousRank() {}
 
-  /** How many of the candidates come before this one; 0 acts first. */
+  /** Returns how many of the candidates come before this one; 0 acts first. */
   public static int of(String candidate, String subject, Collection<String> candidates) {
     return countBefore(candidate, subject, candidates, Integer.MAX_VALUE);
   }

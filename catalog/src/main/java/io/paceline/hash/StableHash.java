@@ -21,7 +21,7 @@ public final class StableHash {
     return mix(hash);
   }
 
-  /** The same for any bytes. */
+  /** Like {@link #of(String)}, for arbitrary bytes. */
   public static long of(byte[] bytes) {
     long hash = FNV_BASIS;
     for (byte b : bytes) {

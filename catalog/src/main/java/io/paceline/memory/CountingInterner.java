@@ -101,7 +101,7 @@ final class CountingInterner<T> {
     }
   }
 
-  /** Each bucket is split in two, so every value finds a slot. */
+  /** Doubles the table. Each bucket is split in two, so every value finds a slot. */
   private void grow() {
     @Nullable Object[] oldValues = values;
     int[] oldHolders = holders;

@@ -21,17 +21,23 @@ public final class FairBudget<K> {
     account.utilization(this::utilization);
   }
 
-  /** The rule: how much more a sender may take. For callers that keep the sums themselves. */
+  /**
+   * Returns how much more a sender may take. This form is for callers that track the totals
+   * themselves.
+   */
   public static long room(long held, long total, long bytesMax) {
     return Math.max(0, (bytesMax - total - held) / 2);
   }
 
-  /** How much more a sender may take. */
+  /** Returns how much more a sender may take. */
   public synchronized long room(K sender) {
     return room(bySender.getOrDefault(sender, 0L), total(), account.limit());
   }
 
-  /** Takes bytes, or returns them if negative; false, and nothing taken, without room. */
+  /**
+   * Takes bytes, or releases them if the number is negative. Returns false, and takes nothing, if
+   * there is no room.
+   */
   public synchronized boolean take(K sender, long bytes) {
     if (bytes > room(sender) || !account.tryResize(total() + bytes)) {
       return false;
@@ -40,13 +46,13 @@ public final class FairBudget<K> {
     return true;
   }
 
-  /** Returns bytes that were taken. */
+  /** Releases bytes that were taken. */
   public synchronized void release(K sender, long bytes) {
     account.resize(total() - bytes);
     add(sender, -bytes);
   }
 
-  /** What all senders hold. */
+  /** Returns what all senders hold. */
   public long total() {
     return account.bytes();
   }

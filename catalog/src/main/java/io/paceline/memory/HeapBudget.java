@@ -14,7 +14,10 @@ import java.util.Set;
  * free, so that a cache or a flood of connections does not stop the catalog from changing.
  */
 public final class HeapBudget {
-  /** The rest is for the program itself, for buffers of a fixed size and for garbage. */
+  /**
+   * The percentage of the heap that all shares together may use. The rest is for the program
+   * itself, for buffers of a fixed size and for garbage.
+   */
   static final int TOTAL_PERCENT = 83;
 
   private final long heapBytes;

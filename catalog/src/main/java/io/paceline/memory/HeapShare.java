@@ -30,12 +30,18 @@ public enum HeapShare {
   HTTP_INDEXES(1, 2),
   /** Open DNS connections, each with a small query. */
   DNS_CONNECTIONS(3),
-  /** What DNS connections hold beyond that: pipelined queries and unread responses. */
+  /**
+   * What DNS connections hold beyond {@link #DNS_CONNECTIONS}: pipelined queries and unread
+   * responses.
+   */
   DNS_BACKLOGS(2),
   /** Cached DNS responses. */
   DNS_CACHE(1, 4);
 
-  /** A full catalog must leave room for its own messages, or a member could not catch up. */
+  /**
+   * The minimum reserve for gossip's streams. A full catalog must leave room for its own messages,
+   * or a member could not catch up.
+   */
   private static final long STREAMS_RESERVED_BYTES_MIN = 6 << 20;
 
   final int reservedPercent;
@@ -50,7 +56,7 @@ public enum HeapShare {
     this.percent = percent;
   }
 
-  /** Its maximum size in this process. */
+  /** Returns the share's maximum size in this process. */
   public long bytes() {
     return bytes(Runtime.getRuntime().maxMemory());
   }
@@ -59,7 +65,7 @@ public enum HeapShare {
     return heapBytes / 100 * percent;
   }
 
-  /** Its maximum size, but not more than a use can need. */
+  /** Returns the share's maximum size, capped at {@code max}. */
   public long bytesUpTo(long max) {
     return Math.min(max, bytes());
   }

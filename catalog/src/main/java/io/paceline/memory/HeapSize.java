@@ -43,7 +43,10 @@ public final class HeapSize {
 
   private HeapSize() {}
 
-  /** An instance that shares nothing, and is the only one of its service in a catalog. */
+  /**
+   * Estimates the heap size of an instance that shares nothing, and is the only one of its service
+   * in a catalog.
+   */
   public static long of(ServiceInstance instance) {
     long bytes = INSTANCE + ofService(instance.service()) + of(instance.id()) + of(instance.meta());
     bytes += of(instance.address()) + of(instance.zone()) + of(instance.checks());
@@ -55,7 +58,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  /** A node that a catalog shows. */
+  /** Estimates the heap size of a node that a catalog shows. */
   public static long of(NodeEntry node) {
     long texts = of(node.name()) + of(node.address()) + of(node.datacenter()) + of(node.id());
     return NODE + texts + of(node.meta()) + of(node.taggedAddresses()) + of(node.checks());
@@ -111,7 +114,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  /** What a catalog needs once for all instances of a service. */
+  /** Returns the heap that a catalog needs for a service, apart from its instances. */
   static long ofService(String name) {
     return SERVICE + of(name);
   }
@@ -120,7 +123,10 @@ public final class HeapSize {
     return PAIR + characters(key) + characters(value);
   }
 
-  /** One character beyond Latin-1 makes the JVM store all of them in two bytes. */
+  /**
+   * Returns the heap size of a string's characters. One character beyond Latin-1 makes the JVM
+   * store all of them in two bytes.
+   */
   private static long characters(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > 0xff) {

@@ -23,7 +23,10 @@ public final class ConnectionSlots {
 
   /** The holder of a slot. Any thread may call it, and it must not block. */
   public interface Connection {
-    /** Since when it waits for its client, on a clock that all share; empty while it is served. */
+    /**
+     * Returns when the connection became idle, on a clock that all connections share, or empty
+     * while it is being served.
+     */
     OptionalLong idleSinceNanos();
 
     /** Begins to close the connection, whose slot has been given to another. */
@@ -50,15 +53,16 @@ public final class ConnectionSlots {
     heap.utilization(this::utilization);
   }
 
-  /** Each address has the same limit. */
+  /** Creates slots with the same limit for each address. */
   public static ConnectionSlots withLimitPerAddress(
       HeapAccount heap, int connectionBytes, int perAddressMax) {
     return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> perAddressMax);
   }
 
   /**
-   * An address may hold only as many slots as it leaves free: the first gets half, the next half of
-   * the rest, so a new address still finds one. An IPv6 /64 counts as one address.
+   * Creates slots that addresses share fairly. An address may hold only as many slots as it leaves
+   * free: the first gets half, the next half of the rest, so a new address still finds one. An IPv6
+   * /64 counts as one address.
    */
   public static ConnectionSlots withFairShares(HeapAccount heap, int connectionBytes) {
     return new ConnectionSlots(
@@ -90,7 +94,10 @@ public final class ConnectionSlots {
     heap.resize((long) sources.size() * connectionBytes);
   }
 
-  /** Idle connections do not count, because they make room. */
+  /**
+   * Returns how close the server is to a limit. Idle connections do not count, because they can be
+   * evicted.
+   */
   private synchronized double utilization() {
     int busy = 0;
     int busiestSource = 0;

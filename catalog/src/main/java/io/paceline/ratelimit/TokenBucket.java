@@ -11,19 +11,19 @@ public final class TokenBucket {
   private double tokens;
   private long filledNanos;
 
-  /** A bucket that holds the tokens of one second. */
+  /** Creates a bucket that holds the tokens of one second. */
   public TokenBucket(int perSecond) {
     this(perSecond, perSecond);
   }
 
-  /** A bucket that holds {@code burst} tokens. */
+  /** Creates a bucket that holds {@code burst} tokens. */
   public TokenBucket(double perSecond, int burst) {
     this.perSecond = perSecond;
     this.burst = burst;
     this.tokens = burst;
   }
 
-  /** A bucket that allows one event in each period, such as a line in the log. */
+  /** Creates a bucket that allows one event in each period, such as a line in the log. */
   public static TokenBucket onePer(Duration period) {
     return new TokenBucket(SECOND_NANOS / period.toNanos(), 1);
   }

@@ -22,19 +22,19 @@ public final class Arguments {
     }
   }
 
-  /** A number above 0. */
+  /** Requires a number above 0. */
   public static int positive(String what, int value) {
     require(value > 0, what, value, "be positive");
     return value;
   }
 
-  /** A duration above 0. */
+  /** Requires a duration above 0. */
   public static Duration positive(String what, Duration value) {
     require(!value.isNegative() && !value.isZero(), what, value, "be positive");
     return value;
   }
 
-  /** A number from 0 to 65535. */
+  /** Requires a number from 0 to 65535. */
   public static int uint16(String what, int value) {
     if (value < 0 || value > 65_535) {
       throw new IllegalArgumentException(what + " (" + value + ") must be 0 to 65535");
@@ -42,7 +42,7 @@ public final class Arguments {
     return value;
   }
 
-  /** An address whose host name has been resolved. */
+  /** Requires an address whose host name has been resolved. */
   public static InetSocketAddress resolved(String what, InetSocketAddress address) {
     if (address.isUnresolved()) {
       throw new IllegalArgumentException(
@@ -51,12 +51,12 @@ public final class Arguments {
     return address;
   }
 
-  /** The text, unless it is empty. */
+  /** Returns the text, unless it is empty. */
   public static Optional<String> unlessEmpty(String what, String text) {
     return requireNonNull(text, what).isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
-  /** A duration of 0 or more. */
+  /** Requires a duration of 0 or more. */
   public static Duration notNegative(String what, Duration value) {
     require(!value.isNegative(), what, value, "not be negative");
     return value;

@@ -28,7 +28,7 @@ public final class DisplayText {
     };
   }
 
-  /** The text on one line, with each unsafe character replaced by a question mark. */
+  /** Returns the text on one line, with each unsafe character replaced by a question mark. */
   public static String line(String text) {
     return safe(text, "", false);
   }
@@ -45,7 +45,7 @@ public final class DisplayText {
     return safe(text, "\n\t", false);
   }
 
-  /** Equivalent JSON with unsafe characters escaped. */
+  /** Returns equivalent JSON with unsafe characters escaped. */
   public static String json(String json) {
     return safe(json, "\n\r\t", true); // outside of strings; inside they are escaped already
   }

@@ -77,7 +77,7 @@ public final class Names {
         : equal(pattern, name);
   }
 
-  /** A hash code that equal names share. Does not allocate. */
+  /** Returns a hash code that equal names share. Does not allocate. */
   public static int hash(String name) {
     int hash = 0;
     for (int i = 0; i < name.length(); i++) {
@@ -86,7 +86,10 @@ public final class Names {
     return hash;
   }
 
-  /** The one spelling of all equal names, for use as a key; the same object if it is that one. */
+  /**
+   * Returns the canonical spelling of a name, for use as a key. It returns the argument itself if
+   * that is already in lower case.
+   */
   public static String lowerCase(String name) {
     char[] lowered = null;
     for (int i = 0; i < name.length(); i++) {
@@ -125,7 +128,10 @@ public final class Names {
     return name.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /** UTF-8 has no form for an unpaired surrogate, so peers would receive another name. */
+  /**
+   * Returns whether a name has no control characters and no unpaired surrogates. UTF-8 cannot
+   * encode the latter, so peers would receive a different name.
+   */
   private static boolean hasValidCharacters(String name) {
     for (int i = 0; i < name.length(); ) {
       int c = name.codePointAt(i);

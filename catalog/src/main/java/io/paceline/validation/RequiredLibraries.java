@@ -103,7 +103,7 @@ public final class RequiredLibraries {
 
   /**
    * Requires that the JDK can load its resolver of host names. From JDK 18 on, it cannot if dnsjava
-   * was merged into a jar that is no multi-release jar.
+   * was merged into a jar that is not a multi-release jar.
    *
    * @throws IllegalStateException if it cannot
    */

@@ -8,7 +8,10 @@ import javax.net.ssl.SNIServerName;
 public final class ServerNames {
   private ServerNames() {}
 
-  /** Returns the host as a server name, or nothing if TLS forbids it, as it does an underscore. */
+  /**
+   * Returns the host as a server name, or an empty list if TLS forbids that name, for example
+   * because it has an underscore.
+   */
   public static List<SNIServerName> of(String host) {
     try {
       return List.of(new SNIHostName(host));

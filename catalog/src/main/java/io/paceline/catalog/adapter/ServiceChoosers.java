@@ -47,7 +47,7 @@ public final class ServiceChoosers {
     return remembered == null ? remember(name, chooser) : chooser;
   }
 
-  /** The {@linkplain ServiceChooser#selection selection} of a name's chooser. */
+  /** Returns the {@linkplain ServiceChooser#selection selection} of a name's chooser. */
   public Selection selection(String name) {
     return chooser(name).selection();
   }

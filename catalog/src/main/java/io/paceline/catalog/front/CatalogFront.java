@@ -178,7 +178,10 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     return await(ALL, scope);
   }
 
-  /** Clients choose the names, and none of them may make the sources load everything. */
+  /**
+   * Returns whether a name is not the wildcard. Clients choose the names, and must not be able to
+   * make the sources load everything.
+   */
   private static boolean isService(String name) {
     return !name.equals(ALL);
   }
@@ -187,14 +190,20 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     return request(service, scope) ? waits.await(service, scope) : Futures.DONE;
   }
 
-  /** Returns whether an answer is pending. Both sides must get the request in any case. */
+  /**
+   * Requests a service, and returns whether an answer is pending. Each source in the scope gets the
+   * request, even if the other's answer is already pending.
+   */
   private boolean request(String service, Scope scope) {
     boolean linked = scope != Scope.LOCAL && remotes.request(service);
     boolean local = scope == Scope.LINKED ? isJoining() : source.request(service);
     return linked || local;
   }
 
-  /** A member that is still joining does not know whether its cluster has gateways. */
+  /**
+   * Returns whether the member is still joining, and so does not know whether its cluster has
+   * gateways.
+   */
   private boolean isJoining() {
     return Cause.LOADING.explains(source.snapshot().sourceFreshness());
   }
@@ -250,7 +259,10 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
     return snapshot();
   }
 
-  /** A closed catalog would return its last instances indefinitely. */
+  /**
+   * Throws if the catalog is closed, because it would otherwise return its last instances
+   * indefinitely.
+   */
   private void requireOpen() {
     if (closed) {
       throw new IllegalStateException("the catalog is closed");

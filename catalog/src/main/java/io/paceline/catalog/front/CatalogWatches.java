@@ -107,8 +107,9 @@ final class CatalogWatches {
   }
 
   /**
-   * A lookup reads the sources, so it sees a change before {@link #onChange} is called. A new watch
-   * must not start with an older state than its caller has already seen.
+   * Applies a change that has not been announced yet. A lookup reads the sources, so it sees a
+   * change before {@link #onChange} is called. A new watch must not start with an older state than
+   * its caller has already seen.
    */
   private void catchUp() {
     if (current != catalog.get()) {

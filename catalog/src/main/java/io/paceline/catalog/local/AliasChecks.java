@@ -75,7 +75,10 @@ final class AliasChecks {
     }
   }
 
-  /** Also called for local changes, which the catalog of an agentless client does not show. */
+  /**
+   * Schedules an evaluation of all aliases. It is also called for local changes, which the catalog
+   * of an agentless client does not show.
+   */
   void onChange() {
     if (!due && !aliases.isEmpty()) {
       due = true;
@@ -89,8 +92,9 @@ final class AliasChecks {
   }
 
   /**
-   * Only a current catalog shows that another node is healthy, and an unknown one shows nothing.
-   * Without a result, the check keeps its status until that expires.
+   * Reports the target's health to an alias check. A stale catalog can only make the check
+   * critical, and an unknown one gives no result. Without a result, the check keeps its status
+   * until that expires.
    */
   void evaluate(RunningCheck running) {
     CheckSource.Alias alias = (CheckSource.Alias) running.source();

@@ -21,16 +21,25 @@ import java.util.Optional;
  * cost nothing later, and a tenant can make them however much the others have registered since.
  */
 final class FairShares {
-  /** The registry and the log each have a copy, and peers accept 16 MiB of one member. */
+  /**
+   * The memory that all tenants share. The registry and the log each have a copy, and peers accept
+   * 16 MiB of one member.
+   */
   static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
 
   private static final int OUTPUT_BYTES = 2 * CheckReport.OUTPUT_BYTES_MAX;
 
-  /** Enough for a reason of about 300 characters. A longer one is charged. */
+  /**
+   * The room reserved for maintenance, which is enough for a reason of about 300 characters. A
+   * longer one is charged.
+   */
   private static final int MAINTENANCE_BYTES = 1_536;
 
   private record Tenant(Origin.Kind kind, String name, Optional<ServiceToken> consulToken) {
-    /** The ID of a pod's instance begins with {@code pod:NAMESPACE:}. */
+    /**
+     * Returns the tenant that a service is charged to. The ID of a pod's instance begins with
+     * {@code pod:NAMESPACE:}.
+     */
     static Tenant of(LocalService service) {
       Origin origin = service.origin();
       String name =
@@ -102,7 +111,7 @@ final class FairShares {
         + definitions;
   }
 
-  /** The log holds an instance both decoded and encoded. */
+  /** Returns the heap size of an instance in the log, which holds it both decoded and encoded. */
   private static long size(ServiceInstance instance) {
     return 2 * HeapSize.of(instance);
   }

@@ -21,7 +21,7 @@ final class RegistryLog {
 
   private RegistryLog() {}
 
-  /** A repeated registration logs nothing. */
+  /** Logs a change of a service. A repeated registration logs nothing. */
   static void onChange(String key, Optional<LocalService> before, Optional<LocalService> now) {
     if (now.isEmpty()) {
       before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));

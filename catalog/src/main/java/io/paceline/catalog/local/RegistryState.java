@@ -85,7 +85,7 @@ record RegistryState(
     return service.checks().stream().map(HealthCheck::definition).toList();
   }
 
-  /** Returns this state if the service no longer exists. */
+  /** Returns a copy with a check's new result, or this state if the service no longer exists. */
   RegistryState withResult(String id, CheckReport result) {
     LocalService service = services.get(id);
     if (service == null) {

@@ -32,7 +32,10 @@ final class RestartDrains {
     this.epochMillis = epochMillis;
   }
 
-  /** A service or its status has changed; it is empty if it was removed. */
+  /**
+   * Handles a change of a service or of its status. The argument is empty if the service was
+   * removed.
+   */
   void onChange(String id, Optional<LocalService> service) {
     Drain before = byService.remove(id);
     if (before != null) {
@@ -58,7 +61,10 @@ final class RestartDrains {
     byService.put(id, new Drain(until, critical, timer.schedule(nanos, () -> end(id, until))));
   }
 
-  /** A change that is queued before this one may begin another drain, which stays. */
+  /**
+   * Ends the drain that lasts until the given time. If a queued change begins another drain first,
+   * that drain continues.
+   */
   private void end(String id, Instant until) {
     registry
         .change(

@@ -48,7 +48,10 @@ final class RunningCheck {
   private static final Pending NOTHING = () -> {};
   private static final String EXPIRED = "TTL expired"; // Consul's text
 
-  /** A process that is busy or paused for a moment must not fail a check with a short interval. */
+  /**
+   * How late a result may be. A process that is busy or paused for a moment must not fail a check
+   * with a short interval.
+   */
   private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
 
   /**
@@ -131,7 +134,7 @@ final class RunningCheck {
     return source;
   }
 
-  /** A TTL begins now; another check runs within its first interval. */
+  /** Starts the check. A TTL begins now, and any other check runs within its first interval. */
   void start() {
     expireIn(validityNanos(check));
     storedExpiresAtNanos = expiresAtNanos;

@@ -8,21 +8,21 @@ import org.jspecify.annotations.Nullable;
 /** Where the results of a check come from, and the keys that say so in the check's definition. */
 public sealed interface CheckSource
     permits CheckSource.Ttl, CheckSource.Callback, CheckSource.Alias, Probe {
-  /** The service reports them. */
+  /** The service reports the results itself. */
   record Ttl() implements CheckSource {}
 
-  /** Code of the application returns them. Such a check has no definition. */
+  /** Application code returns the results. Such a check has no definition. */
   record Callback() implements CheckSource {}
 
   /**
-   * They follow the health of another instance, or of a node.
+   * The results follow the health of another instance, or of a node.
    *
    * @param node empty for the local one
    * @param serviceId empty for the node as a whole
    */
   record Alias(String node, String serviceId) implements CheckSource {}
 
-  /** A copy that uses TLS. */
+  /** Returns a copy that uses TLS. */
   default CheckSource withTls(Probe.Tls tls) {
     throw new IllegalArgumentException("only HTTP, TCP, gRPC and H2PING checks can use TLS");
   }
@@ -68,7 +68,7 @@ public sealed interface CheckSource
   }
 
   /**
-   * The source that a definition describes.
+   * Returns the source that a definition describes.
    *
    * @throws IllegalArgumentException if a key is missing or invalid
    */
@@ -114,7 +114,7 @@ public sealed interface CheckSource
     return Probe.target(text(definition, "host"), Integer.parseInt(text(definition, "port")));
   }
 
-  /** The value of a key that a definition must have. */
+  /** Returns the value of a key that a definition must have. */
   static String text(Map<String, String> definition, String key) {
     String value = definition.get(key);
     if (value == null) {

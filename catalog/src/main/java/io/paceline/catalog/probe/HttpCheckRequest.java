@@ -37,7 +37,7 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     }
   }
 
-  /** The URL in ASCII. */
+  /** Returns the URL in ASCII. */
   public static URI parse(String url) {
     try {
       return new URI(new URI(url).toASCIIString());
@@ -47,7 +47,7 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     }
   }
 
-  /** The server to connect to. */
+  /** Returns the server to connect to. */
   public HostAndPort target() {
     return targetOf(uri);
   }
@@ -68,12 +68,15 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     }
   }
 
-  /** The URL's host and port as they are written. */
+  /** Returns the URL's host and port as they are written. */
   public String hostHeader() {
     return hostHeader(uri);
   }
 
-  /** {@link URI#getHost} rejects underscores, which names of containers have. */
+  /**
+   * Returns a URL's host and port. It avoids {@link URI#getHost}, which rejects the underscores
+   * that container names may have.
+   */
   private static String hostHeader(URI uri) {
     return uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1);
   }

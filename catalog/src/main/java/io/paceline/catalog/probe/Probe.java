@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The protocol and the target of a network check. Without {@link Tls} it runs in the clear. */
 public sealed interface Probe extends CheckSource {
-  /** A host and a port that a probe can connect to. */
+  /** Returns a host and a port that a probe can connect to. */
   static HostAndPort target(String host, int port) {
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
@@ -84,7 +84,9 @@ public sealed interface Probe extends CheckSource {
       }
     }
 
-    /** The name for SNI (RFC 6066 section 3), unless it is an IP address or not a host name. */
+    /**
+     * Returns the name for SNI (RFC 6066 section 3), unless it is an IP address or not a host name.
+     */
     public static Optional<SNIHostName> sni(String name) {
       try {
         return isIpAddress(name) ? Optional.empty() : Optional.of(new SNIHostName(name));

@@ -294,8 +294,9 @@ public abstract class HealthCheck {
     }
 
     /**
-     * Sets whether an HTTP check follows redirects, as far as checks may reach their addresses. Its
-     * headers are sent only to the scheme, host and port of its own URL. Default: false.
+     * Sets whether an HTTP check follows redirects. It follows them only to addresses that checks
+     * are allowed to connect to. Its headers are sent only to the scheme, host and port of its own
+     * URL. Default: false.
      */
     public Builder followRedirects(boolean value) {
       Probe.Http http = httpProbe();

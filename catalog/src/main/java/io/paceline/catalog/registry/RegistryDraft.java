@@ -46,7 +46,7 @@ public interface RegistryDraft {
   /**
    * Drains a service whose process is about to stop, and that may not register itself when it
    * starts again. Unlike {@link ServiceRegistry#drain}, this ends by itself: when the service
-   * recovers from being critical, or after the time. It is not stored.
+   * recovers from being critical, or after the given time. The drain is not stored.
    */
   void drainUntilRestart(String id, Duration time);
 

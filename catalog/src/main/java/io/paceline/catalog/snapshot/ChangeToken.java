@@ -19,17 +19,22 @@ public final class ChangeToken extends WeakReference<Object> {
     this.hash = value.getClass().hashCode();
   }
 
-  /** The token of an object. */
+  /** Returns the token of an object. */
   public static ChangeToken of(Object value) {
     return new ChangeToken(value);
   }
 
-  /** A token of a view. A snapshot creates an empty view at each call, so its freshness serves. */
+  /**
+   * Returns the token of a view. An empty view is represented by its freshness, because a snapshot
+   * creates a new empty view on each call.
+   */
   public static Object ofView(ServiceView view) {
     return view.isEmpty() ? view.freshness() : of(view);
   }
 
-  /** A token of all that the linked datacenters contribute to a response about a service. */
+  /**
+   * Returns a token of all that the linked datacenters contribute to a response about a service.
+   */
   public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
     if (snapshot.remotes().isEmpty()) {
       return List.of();

@@ -19,32 +19,34 @@ import org.jspecify.annotations.Nullable;
  * @param after null if it was removed
  */
 public record Difference<T>(@Nullable T before, @Nullable T after) {
-  /** The differences, in the order of both collections; see {@link SortedTree#differences}. */
+  /**
+   * Returns the differences, in the order of both collections; see {@link SortedTree#differences}.
+   */
   public static <T> List<Difference<T>> between(
       Collection<T> before, Collection<T> after, Comparator<? super T> order) {
     return SortedTree.<T, Difference<T>>differences(before, after, order, Difference::new);
   }
 
-  /** The differences between the nodes of two snapshots. */
+  /** Returns the differences between the nodes of two snapshots. */
   public static List<Difference<NodeEntry>> ofNodes(
       Collection<NodeEntry> before, Collection<NodeEntry> after) {
     return between(before, after, Comparator.comparing(node -> Names.lowerCase(node.name())));
   }
 
-  /** The differences between the services of two snapshots. */
+  /** Returns the differences between the services of two snapshots. */
   public static List<Difference<ServiceView>> ofServices(
       Collection<ServiceView> before, Collection<ServiceView> after) {
     return between(before, after, Comparator.comparing(view -> Names.lowerCase(view.service())));
   }
 
-  /** The differences between the instances of two snapshots, service by service. */
+  /** Returns the differences between the instances of two snapshots, service by service. */
   public static Stream<Difference<ServiceEntry>> ofInstances(
       Collection<ServiceView> before, Collection<ServiceView> after) {
     return ofServices(before, after).stream()
         .flatMap(service -> ofService(service.before, service.after).stream());
   }
 
-  /** The differences between two views of a service; null stands for an empty view. */
+  /** Returns the differences between two views of a service; null stands for an empty view. */
   public static List<Difference<ServiceEntry>> ofService(
       @Nullable ServiceView before, @Nullable ServiceView after) {
     return between(
@@ -53,7 +55,7 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
         ServiceView.ORDER);
   }
 
-  /** The new element, or else the removed one. */
+  /** Returns the new element, or else the removed one. */
   public T latest() {
     return after != null ? after : Objects.requireNonNull(before);
   }

@@ -15,7 +15,10 @@ public final class DrainCheck {
 
   private DrainCheck() {}
 
-  /** An instance from Consul's catalog without that check, so that selection treats it as usual. */
+  /**
+   * Returns an instance from Consul's catalog without its drain check, so that selection treats it
+   * as draining and not as critical.
+   */
   public static ServiceInstance removedFrom(ServiceInstance instance) {
     if (instance.drainingUntil().isEmpty()) {
       return instance;
@@ -26,7 +29,7 @@ public final class DrainCheck {
     return instance.toBuilder().checks(others).build();
   }
 
-  /** The instance with that check if it drains. */
+  /** Returns the instance with a drain check added if it is draining. */
   public static ServiceInstance addedTo(ServiceInstance instance) {
     if (instance.drainingUntil().isEmpty()) {
       return instance;

@@ -21,11 +21,14 @@ public final class Failover {
 
   /** Whether other datacenters may stand in for the local one, for one service. */
   public enum Permission {
-    /** They may. */
+    /** Failover is allowed. */
     ALLOWED,
-    /** They may not: the local source protects the service against instances from elsewhere. */
+    /**
+     * Failover is denied, because the local source protects the service against instances from
+     * elsewhere.
+     */
     DENIED,
-    /** It is not known whether the service is protected, so they may not yet. */
+    /** Failover is not allowed yet, because it is unknown whether the service is protected. */
     UNKNOWN
   }
 
@@ -75,7 +78,7 @@ public final class Failover {
   }
 
   /**
-   * The datacenter that should get the traffic of a service; null for the local one.
+   * Returns the datacenter that should get the traffic of a service; null for the local one.
    *
    * @param remotes the service's {@link CatalogSnapshot#failoverOrder}
    * @param filter the instances that count, in every datacenter
@@ -104,12 +107,15 @@ public final class Failover {
     return target;
   }
 
-  /** Whether these local instances win in any case, so that a query need not wait for an import. */
+  /**
+   * Returns whether these local instances win in any case, so that a query need not wait for an
+   * import.
+   */
   public static boolean staysLocal(List<ServiceEntry> local) {
     return best(local, ANY) == Grade.PASSING;
   }
 
-  /** Whether an instance that passes the filter is not critical. */
+  /** Returns whether an instance that passes the filter is not critical. */
   private static boolean hasUsable(
       List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
     return best(entries, filter) != Grade.UNUSABLE;

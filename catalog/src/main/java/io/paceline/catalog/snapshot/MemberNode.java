@@ -6,12 +6,18 @@ import io.paceline.catalog.ServiceEntry;
 import java.util.Map;
 import java.util.Optional;
 
-/** Recognizes a member's node in any catalog. In Consul's, it has another name than the member. */
+/**
+ * Recognizes a member's node in any catalog. In Consul's, the node's name differs from the
+ * member's.
+ */
 public final class MemberNode {
   /** The service whose instances stand for the members, as they stand for Consul's servers. */
   public static final String SERVICE = "consul";
 
-  /** Tells those instances from registered ones, which cannot have this key and value. */
+  /**
+   * The metadata that marks the instances of {@link #SERVICE}. A registered instance cannot have
+   * this key and value.
+   */
   public static final Map<String, String> SERVICE_META = Map.of(Origin.META, "member");
 
   /** The tag with which a member announces that it replicates the catalog. */
@@ -19,12 +25,12 @@ public final class MemberNode {
 
   private MemberNode() {}
 
-  /** Whether a node is the member itself, or the node of its agentless registration. */
+  /** Returns whether a node is the member itself, or the node of its agentless registration. */
   public static boolean isOf(String member, NodeEntry node) {
     return node.name().equals(member) || registrant(node).filter(member::equals).isPresent();
   }
 
-  /** The member that has registered this node in Consul; absent for any other node. */
+  /** Returns the member that has registered this node in Consul; absent for any other node. */
   public static Optional<String> registrant(NodeEntry node) {
     return node.meta().containsKey("agentless")
         ? Optional.ofNullable(node.meta().get("member"))
@@ -44,25 +50,31 @@ public final class MemberNode {
     }
   }
 
-  /** Whether the first node is a member's, and the second is the same host in Consul. */
+  /** Returns whether the first node is a member's, and the second is the same host in Consul. */
   public static boolean isRegisteredAs(NodeEntry member, NodeEntry inConsul) {
     return isMember(member)
         && registrant(inConsul).filter(member.name()::equals).isPresent()
         && member.address().equals(inConsul.address());
   }
 
-  /** Whether a node of any catalog is that of a member which gossip's catalog shows as crashed. */
+  /**
+   * Returns whether a node of any catalog is that of a member which gossip's catalog shows as
+   * crashed.
+   */
   public static boolean hasCrashed(NodeEntry node, CatalogSnapshot gossip) {
     return gossip.node(registrant(node).orElse(node.name())).filter(NodeEntry::crashed).isPresent();
   }
 
-  /** Whether the instance stands for a member. Paceline's own lists of all services omit these. */
+  /**
+   * Returns whether the instance stands for a member. Paceline's own lists of all services omit
+   * these.
+   */
   public static boolean isDerived(ServiceEntry entry) {
     return entry.instance().service().equals(SERVICE)
         && entry.instance().meta().equals(SERVICE_META);
   }
 
-  /** Whether a node stands for a Paceline member, whose tags are its meta. */
+  /** Returns whether a node stands for a Paceline member, whose tags are its meta. */
   public static boolean isMember(NodeEntry node) {
     return node.meta().containsKey(PROTOCOL_TAG);
   }

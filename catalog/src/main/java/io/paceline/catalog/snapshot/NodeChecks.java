@@ -6,7 +6,7 @@ import io.paceline.catalog.CheckReport;
 public final class NodeChecks {
   private NodeChecks() {}
 
-  /** A check of a node as it is written into the node's services. */
+  /** Returns a check of a node as it is written into the node's services. */
   public static CheckReport mark(CheckReport check) {
     return check.isNodeCheck()
         ? check

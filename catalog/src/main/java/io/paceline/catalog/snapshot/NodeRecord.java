@@ -13,24 +13,24 @@ public final class NodeRecord {
 
   private NodeRecord() {}
 
-  /** The record to register for a node. Add the node's checks to it. */
+  /** Returns the record to register for a node. Add the node's checks to it. */
   public static ServiceInstance of(NodeEntry node) {
     return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
 
-  /** The id of a node's record among the records of its owner. */
+  /** Returns the id of a node's record among the records of its owner. */
   public static String id(String node) {
     return node + "/";
   }
 
-  /** Whether this is the record of a node, and not of a service. */
+  /** Returns whether this is the record of a node, and not of a service. */
   public static boolean is(ServiceInstance record) {
     return record.externalNode().isPresent()
         && record.service().equals(SERVICE)
         && record.id().equals(id(record.node().orElseThrow()));
   }
 
-  /** The node of such a record, with its checks. */
+  /** Returns the node that a node record describes, with its checks. */
   public static NodeEntry node(ServiceInstance record) {
     NodeEntry node = record.externalNode().orElseThrow();
     return node.toBuilder()

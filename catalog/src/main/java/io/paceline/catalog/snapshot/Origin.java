@@ -26,11 +26,13 @@ public record Origin(Kind kind, String name) {
     JAVA(null),
     HTTP(null),
     FILE(null),
-    /** Another agent may copy such an instance when its member fails. */
+    /** A Kubernetes pod. Another agent may copy its instance when its member fails. */
     POD("pod"),
-    /** Every member serves the records of such an instance as they were sent. */
+    /** A DNS update. Every member serves the instance's records as they were sent. */
     DNS_UPDATE("dns-update"),
-    /** Such an instance is a copy. It runs on another host, so it outlives its member. */
+    /**
+     * An import from multicast DNS. The instance runs on another host, so it outlives its member.
+     */
     MDNS("mdns");
 
     private final @Nullable String mark;
@@ -39,7 +41,7 @@ public record Origin(Kind kind, String name) {
       this.mark = mark;
     }
 
-    /** Whether an instance in any catalog is marked as one of this kind. */
+    /** Returns whether an instance in any catalog is marked as one of this kind. */
     public boolean marks(ServiceInstance instance) {
       return mark != null && mark.equals(instance.meta().get(META));
     }

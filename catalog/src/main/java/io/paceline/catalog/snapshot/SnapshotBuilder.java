@@ -76,7 +76,7 @@ public final class SnapshotBuilder {
     pending(service);
   }
 
-  /** The node of this name, after all changes so far. */
+  /** Returns the node of this name, after all changes so far. */
   public Optional<NodeEntry> node(String name) {
     return Optional.ofNullable(nodes.get(name));
   }
@@ -117,7 +117,7 @@ public final class SnapshotBuilder {
     pending.put(service, fresh);
   }
 
-  /** The state after all changes so far; the same object if nothing changed. */
+  /** Returns the state after all changes so far; the same object if nothing changed. */
   public CatalogSnapshot snapshot() {
     AsciiTrie<ServiceView> services = last.services;
     boolean freshnessChanged = !freshness.equals(last.freshness);
@@ -146,7 +146,7 @@ public final class SnapshotBuilder {
     return last;
   }
 
-  /** The services of a snapshot, with one view added or replaced. */
+  /** Returns the services of a snapshot, with one view added or replaced. */
   public static List<ServiceView> servicesWith(CatalogSnapshot snapshot, ServiceView view) {
     Function<ServiceView, String> key = service -> Names.lowerCase(service.service());
     return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
@@ -162,7 +162,7 @@ public final class SnapshotBuilder {
         .formatted(snapshot.version(), snapshot.freshness(), snapshot.nodes().size(), services);
   }
 
-  /** The instances at one node, by service. It takes one search in each service. */
+  /** Returns the instances at one node, by service. It takes one search in each service. */
   public static List<ServiceEntry> instancesAt(CatalogSnapshot snapshot, String node) {
     EntryKey from = new EntryKey(node, "");
     EntryKey to = new EntryKey(node + '\0', "");
@@ -196,7 +196,10 @@ public final class SnapshotBuilder {
     return services.with(service, ServiceView.of(service, entries.values(), now));
   }
 
-  /** An equal entry keeps its old object, so that readers can compare by reference. */
+  /**
+   * Applies the pending changes to a service's entries. An equal entry keeps its old object, so
+   * that readers can compare by reference.
+   */
   private static SortedTree<EntryKey, ServiceEntry> changed(
       SortedTree<EntryKey, ServiceEntry> old, Pending change) {
     SortedTree<EntryKey, ServiceEntry> entries = old;
