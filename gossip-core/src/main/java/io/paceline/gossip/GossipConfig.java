@@ -410,8 +410,9 @@ public abstract class GossipConfig {
   }
 
   /**
-   * A node bound to loopback cannot reach a seed on another host. Seed names are resolved here only
-   * for such a node. An unresolvable name is accepted, because it may resolve later.
+   * Rejects a seed on another host if the node is bound to loopback, and so cannot reach it. Seed
+   * names are resolved here only for such a node. An unresolvable name is accepted, because it may
+   * resolve later.
    */
   final void requireReachableSeeds() {
     InetAddress bound = bind().getAddress();

@@ -534,8 +534,8 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * Returns messages for operators about gossip that was rejected in the last two minutes, because
-   * its sender has another key or label. Any host can cause them, so unlike {@link #problems} they
-   * do not show that something is wrong with this node. Their wording may change.
+   * its sender has a different key or label. Any host can cause them, so unlike {@link #problems}
+   * they do not show that something is wrong with this node. Their wording may change.
    */
   public List<String> warnings() {
     return NodeProblems.warnings(driver);

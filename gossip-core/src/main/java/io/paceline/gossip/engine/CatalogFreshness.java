@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogFreshness {
   /**
-   * A gap between two inputs that shows that the process was paused. Even an idle engine has an
-   * input every few seconds, and after this long, peers have declared the member dead.
+   * The gap between two inputs that indicates that the process was paused. Even an idle engine has
+   * an input every few seconds, and after this long, peers have declared the member dead.
    */
   static final Duration PAUSE = Duration.ofSeconds(10);
 

@@ -69,7 +69,7 @@ public interface GossipEngine {
   /** Returns the suspicion history of a member, oldest first. */
   List<SuspicionRecord> suspicionHistory(String member);
 
-  /** Returns the names of the alive peers that only the other protocol reaches. */
+  /** Returns the names of the alive or suspect peers for which the given transport is blocked. */
   List<String> blockedPeers(Transport transport);
 
   /** Returns the current counters and queue lengths. */

@@ -55,7 +55,10 @@ final class JoinPolicyAdmission implements AdmissionPolicy {
     }
   }
 
-  /** Remote parties control how often a hook throws, so only the first failure is a warning. */
+  /**
+   * Logs an exception from a hook. Remote parties control how often a hook throws, so only the
+   * first failure is a warning.
+   */
   private void onThrown(RuntimeException e) {
     if (warned) {
       LOG.debug("join hook failed; member rejected", e);

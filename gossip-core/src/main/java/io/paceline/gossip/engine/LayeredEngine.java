@@ -151,7 +151,10 @@ public final class LayeredEngine implements GossipEngine {
 
   // ---- inputs ----
 
-  /** Any layer may queue a broadcast during any input, so all inputs end in the same way. */
+  /**
+   * Handles one input, and then runs the steps that must follow every input, because any layer may
+   * have queued a broadcast.
+   */
   private void input(long nowNanos, Runnable transition) {
     transition.run();
     swim.afterInput(nowNanos);
@@ -184,8 +187,8 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   /**
-   * Returns the messages of a packet, without the pings beyond the limit. Reports those that come
-   * from another address than they name.
+   * Returns the messages of a packet, without the pings beyond the limit. Reports each ping whose
+   * sender advertises a different IP address from the one it sends from.
    */
   private List<Message> limitPings(PeerAddress from, List<Message> parts) {
     List<Message> accepted = new ArrayList<>(parts.size());
@@ -442,7 +445,10 @@ public final class LayeredEngine implements GossipEngine {
       }
     }
 
-    /** Excludes the catalog, which broadcasts on its own timers and only to capable members. */
+    /**
+     * Returns whether the Serf layer has broadcasts. The catalog is excluded, because it broadcasts
+     * on its own timers, and only to members that support it.
+     */
     @Override
     public boolean hasBroadcasts() {
       return serf.hasBroadcasts();

@@ -29,7 +29,10 @@ public final class PreloadedMembers {
   private final PreloadedEntries entries;
   private final PreloadedPeers peers;
 
-  /** Takes alive members with different names, which may include the engines' own. */
+  /**
+   * Creates the shared state from alive members with distinct names. The list may include the
+   * engines' own members.
+   */
   public PreloadedMembers(List<SwimMember> members) {
     index = MemberIndex.of(members);
     entries = new PreloadedEntries(members);

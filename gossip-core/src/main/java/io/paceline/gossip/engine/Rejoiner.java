@@ -48,7 +48,7 @@ final class Rejoiner {
    */
   private final Set<Peer> unaccounted = new LinkedHashSet<>();
 
-  /** The targets of the first round of pings that have not failed, until the next round. */
+  /** The peers whose ping in the first round has not failed. The next round clears this set. */
   private final Set<Peer> firstTargets = new HashSet<>();
 
   private boolean hasLeft;

@@ -89,7 +89,7 @@ final class SeedDialer {
 
     int joining;
 
-    /** Whether the first of these dials has no result yet. */
+    /** Whether a dial is in progress, and none has completed since the address was last idle. */
     boolean awaited;
 
     boolean dialed;

@@ -127,7 +127,7 @@ public final class Cidr {
     return masked;
   }
 
-  /** CIDR notation, such as {@code 10.0.0.0/8}. */
+  /** Returns the block in CIDR notation, such as {@code 10.0.0.0/8}. */
   @Override
   public String toString() {
     return network.getHostAddress() + "/" + prefix;

@@ -45,7 +45,10 @@ public final class LocalAddress {
     return new InetSocketAddress(ip, address.port());
   }
 
-  /** The IPv6 wildcard also accepts IPv4, but requires a kernel with IPv6. */
+  /**
+   * Returns the wildcard address, preferring IPv6. The IPv6 wildcard also accepts IPv4, but
+   * requires a kernel with IPv6.
+   */
   private static InetAddress wildcard() throws IOException {
     try {
       ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
@@ -95,7 +98,10 @@ public final class LocalAddress {
     }
   }
 
-  /** An IP literal needs no DNS lookup. */
+  /**
+   * Returns the addresses of a host, or an empty list if it cannot be resolved. An IP literal needs
+   * no DNS lookup.
+   */
   private static List<InetAddress> resolve(String host) throws SocketException {
     try {
       return List.of(InetAddress.getAllByName(host));
@@ -111,7 +117,7 @@ public final class LocalAddress {
         .orElseThrow(() -> missing(template));
   }
 
-  /** A link-local address is used only if it is given explicitly. */
+  /** Filters out link-local addresses, which are used only if they are given explicitly. */
   private static Stream<InetAddress> routable(Stream<InetAddress> addresses) {
     return addresses.filter(address -> !address.isLinkLocalAddress());
   }
@@ -131,7 +137,8 @@ public final class LocalAddress {
   }
 
   /**
-   * The interface or CIDR block named in an argument of {@link #parse}; absent if it names neither.
+   * Returns the interface or CIDR block named in an argument of {@link #parse}; absent if it names
+   * neither.
    */
   public static Optional<String> network(String text) throws IOException {
     String host = HostAndPort.parseLocal(text, 0).host();
@@ -141,7 +148,9 @@ public final class LocalAddress {
     return written ? Optional.of(host) : Optional.empty();
   }
 
-  /** This host's name; absent if it cannot be found. Except on Linux, it may block for DNS. */
+  /**
+   * Returns this host's name; absent if it cannot be found. Except on Linux, it may block for DNS.
+   */
   public static Optional<String> hostName() {
     Path linux = Path.of("/proc/sys/kernel/hostname"); // the JDK's method needs it to resolve
     try {

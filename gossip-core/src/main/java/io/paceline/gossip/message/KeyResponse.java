@@ -15,7 +15,7 @@ public record KeyResponse(boolean result, String message, List<String> keys, Str
     keys = List.copyOf(keys);
   }
 
-  /** Keys are secrets: only their number is shown. */
+  /** Returns the response as text. Only the number of keys is shown, because they are secrets. */
   @Override
   public String toString() {
     return "KeyResponse[result=" + result + ", message=" + message + ", keys=" + keys.size() + "]";

@@ -28,7 +28,7 @@ public sealed interface Message {
       @Nullable PeerAddress target,
       boolean watch)
       implements Message {
-    /** A ping that opens no watch. */
+    /** Creates a ping that opens no watch. */
     public Ping(
         long seqNo,
         String node,
@@ -38,7 +38,7 @@ public sealed interface Message {
       this(seqNo, node, sourceNode, source, target, false);
     }
 
-    /** A ping without Paceline's own fields. */
+    /** Creates a ping without Paceline's own fields. */
     public Ping(long seqNo, String node, String sourceNode, @Nullable PeerAddress source) {
       this(seqNo, node, sourceNode, source, null);
     }
@@ -97,7 +97,7 @@ public sealed interface Message {
   record Ack(long seqNo, Bytes payload, @Nullable PeerAddress seen, long uptimeMillis)
       implements Message {
 
-    /** An ack without Paceline's own fields. */
+    /** Creates an ack without Paceline's own fields. */
     public Ack(long seqNo, Bytes payload) {
       this(seqNo, payload, null, 0);
     }
@@ -131,7 +131,7 @@ public sealed interface Message {
    *     failed. This field is Paceline's own
    */
   record Suspect(long incarnation, String node, String from, boolean crash) implements Message {
-    /** An ordinary suspicion. */
+    /** Creates an ordinary suspicion. */
     public Suspect(long incarnation, String node, String from) {
       this(incarnation, node, from, false);
     }

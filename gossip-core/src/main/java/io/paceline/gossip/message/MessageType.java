@@ -19,7 +19,7 @@ public enum MessageType {
     this.code = code;
   }
 
-  /** The type byte. */
+  /** Returns the type byte. */
   public int code() {
     return code;
   }

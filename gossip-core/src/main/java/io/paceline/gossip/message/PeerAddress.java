@@ -32,7 +32,7 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   private @Nullable InetSocketAddress socketAddress;
 
   /**
-   * An address.
+   * Creates an address.
    *
    * @param port 0 to 65535; 0 stands for "the receiver's own port" in messages
    */
@@ -43,7 +43,7 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   }
 
   /**
-   * From a resolved socket address.
+   * Converts a resolved socket address.
    *
    * @throws IllegalArgumentException if it is not resolved
    */
@@ -73,12 +73,12 @@ public final class PeerAddress implements Comparable<PeerAddress> {
     return ip;
   }
 
-  /** 0 to 65535; 0 stands for "the receiver's own port" in messages. */
+  /** Returns the port, from 0 to 65535. In messages, 0 stands for the receiver's own port. */
   public int port() {
     return port;
   }
 
-  /** The IP address as text, without brackets. */
+  /** Returns the IP address as text, without brackets. */
   public String host() {
     String text = host;
     if (text == null) {
@@ -97,12 +97,15 @@ public final class PeerAddress implements Comparable<PeerAddress> {
     return address;
   }
 
-  /** The same address with the given port where this one's is 0. */
+  /** Returns this address, with the given port if its own port is 0. */
   public PeerAddress withDefaultPort(int defaultPort) {
     return port == 0 ? new PeerAddress(ip, defaultPort) : this;
   }
 
-  /** An arbitrary order that is the same on every JVM, and usually decided by the cached hash. */
+  /**
+   * Compares addresses in an arbitrary order that is the same on every JVM, and usually decided by
+   * the cached hash.
+   */
   @Override
   public int compareTo(PeerAddress other) {
     if (hash != other.hash) {
@@ -123,7 +126,7 @@ public final class PeerAddress implements Comparable<PeerAddress> {
     return hash;
   }
 
-  /** {@code 10.0.0.1:7946} or {@code [2001:db8::1]:7946}. */
+  /** Returns the address in a form such as {@code 10.0.0.1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
   public String toString() {
     return HostAndPort.of(host(), port).toString();

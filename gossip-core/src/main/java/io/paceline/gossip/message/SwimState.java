@@ -11,7 +11,7 @@ public enum SwimState {
   /** Left gracefully. */
   LEFT;
 
-  /** The number on the wire. */
+  /** Returns the number on the wire. */
   public int code() {
     return ordinal();
   }

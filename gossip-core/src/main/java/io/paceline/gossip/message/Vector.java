@@ -26,7 +26,7 @@ public final class Vector {
     return components[index];
   }
 
-  /** Returns whether all of them are numbers, and none is infinite. */
+  /** Returns whether no component is NaN or infinite. */
   public boolean isFinite() {
     for (double component : components) {
       if (!Double.isFinite(component)) {

@@ -19,13 +19,13 @@ public record Versions(
   /** What Paceline announces, the same as the Serf agent: all of memberlist, Serf protocol 5. */
   public static final Versions SERF = new Versions(1, 5, 2, 2, 5, 5);
 
-  /** From this maximum on a member answers pings over TCP. */
+  /** The lowest {@code protocolMax} of a member that acks pings over TCP. */
   public static final int TCP_PING = 3;
 
-  /** From this maximum on a member sends nacks. */
+  /** The lowest {@code protocolMax} of a member that sends nacks. */
   public static final int NACK = 4;
 
-  /** From this maximum on a member understands checksummed packets. */
+  /** The lowest {@code protocolMax} of a member that understands checksummed packets. */
   public static final int CRC = 5;
 
   /** Hand-written for speed: see {@link PushPullNode#equals}. */

@@ -15,7 +15,10 @@ public final class CertificateMetrics {
 
   private CertificateMetrics() {}
 
-  /** One gauge for the own certificate and one for the CA, as far as there are such files. */
+  /**
+   * Returns one gauge for this process's certificate and one for the CA, if those files are
+   * configured.
+   */
   public static List<Metric> of(String use, PemTls files) {
     return files.expiries().entrySet().stream()
         .map(each -> EXPIRY.of(each.getValue().getEpochSecond(), use, each.getKey()))

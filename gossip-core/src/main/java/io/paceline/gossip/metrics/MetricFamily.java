@@ -34,12 +34,14 @@ public record MetricFamily(
     return new MetricFamily(name, Kind.GAUGE, description, Map.of());
   }
 
-  /** A gauge whose values are nanoseconds. */
+  /** Creates a gauge whose values are nanoseconds. */
   public static MetricFamily duration(String name, String description) {
     return new MetricFamily(name, Kind.GAUGE_NANOS, description, Map.of());
   }
 
-  /** A histogram of durations: {@link #of} takes a bucket's count and its bound in seconds. */
+  /**
+   * Creates a histogram of durations: {@link #of} takes a bucket's count and its bound in seconds.
+   */
   public static MetricFamily histogram(String name, String description) {
     return new MetricFamily(name, Kind.BUCKET, description, Map.of("le", List.of()));
   }
@@ -58,13 +60,13 @@ public record MetricFamily(
     return tag(tag, Arrays.stream(values).map(MetricFamily::word).toArray(String[]::new));
   }
 
-  /** A constant as the value of a tag. */
+  /** Returns a constant as the value of a tag. */
   public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * One metric of this family.
+   * Returns one metric of this family.
    *
    * @param tagValues one for each tag, in the order of their declaration
    * @throws IllegalArgumentException if they differ from the declaration

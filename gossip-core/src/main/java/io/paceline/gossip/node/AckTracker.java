@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Connects the engine's acks with the node's callers and listeners. Thread-safe. */
 final class AckTracker {
-  /** A node that has not found its cluster, or is cut off, cannot name the members it misses. */
+  /**
+   * The outcome for a node that has not found its cluster or is cut off, and so cannot name the
+   * missing members.
+   */
   private static final Acknowledgements CUT_OFF =
       Acknowledgements.of(0, List.of("members that are out of reach"));
 

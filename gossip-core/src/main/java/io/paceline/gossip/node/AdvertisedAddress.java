@@ -85,7 +85,7 @@ final class AdvertisedAddress {
   }
 
   /**
-   * The address to advertise if none is configured.
+   * Returns the address to advertise if none is configured.
    *
    * @param bound the wildcard address that was bound
    */
@@ -95,12 +95,15 @@ final class AdvertisedAddress {
         defaultRoute(), LocalAddress.all(), allowed.and(address -> isReached(address, bound)));
   }
 
-  /** The IPv6 wildcard also accepts IPv4, but not vice versa. */
+  /**
+   * Returns whether a socket bound to the wildcard receives traffic for the address. The IPv6
+   * wildcard also accepts IPv4, but not vice versa.
+   */
   private static boolean isReached(InetAddress address, InetSocketAddress wildcard) {
     return address instanceof Inet4Address || !(wildcard.getAddress() instanceof Inet4Address);
   }
 
-  /** A private address. Prefers the default route, then IPv4, then the first interface. */
+  /** Returns a private address. Prefers the default route, then IPv4, then the first interface. */
   static Optional<InetAddress> best(
       List<InetAddress> defaultRoute, List<InetAddress> all, Predicate<InetAddress> usable) {
     return all.stream()

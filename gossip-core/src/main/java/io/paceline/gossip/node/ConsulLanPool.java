@@ -44,7 +44,7 @@ public record ConsulLanPool(String datacenter) {
   }
 
   /**
-   * The node's own tags plus those that Consul requires.
+   * Returns the node's own tags plus those that Consul requires.
    *
    * @throws IllegalArgumentException if Consul would reject a tag; the message names it
    */
@@ -90,7 +90,10 @@ public record ConsulLanPool(String datacenter) {
     }
   }
 
-  /** Derived from the name, so it is unique and stable across restarts without being stored. */
+  /**
+   * Returns the node's ID. It is derived from the name, so it is unique and stable across restarts
+   * without being stored.
+   */
   private String nodeId(String name) {
     String named = "paceline/consul-lan/" + datacenter + "/" + name;
     return UUID.nameUUIDFromBytes(named.getBytes(StandardCharsets.UTF_8)).toString();

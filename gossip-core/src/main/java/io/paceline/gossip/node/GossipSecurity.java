@@ -26,7 +26,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     keys.forEach(GossipSecurity::requireKey);
   }
 
-  /** Throws {@link IllegalArgumentException} unless the key has a length of AES. */
+  /** Throws {@link IllegalArgumentException} unless the key has a valid length for AES. */
   public static void requireKey(Bytes key) {
     if (key.size() != 16 && key.size() != 24 && key.size() != 32) {
       throw new IllegalArgumentException(

@@ -35,7 +35,10 @@ public final class GossipSource implements CatalogSource {
     this.driver = driver;
   }
 
-  /** The test kit reaches a node's sockets and threads here, which keeps them out of the API. */
+  /**
+   * Returns the driver, through which the test kit reaches a node's sockets and threads without
+   * their being part of the API.
+   */
   public NettyDriver driver() {
     return driver;
   }
@@ -50,7 +53,11 @@ public final class GossipSource implements CatalogSource {
     return published.subscribe(listener);
   }
 
-  /** A critical instance is no answer. It is often the member's own, which is still starting. */
+  /**
+   * Returns whether the catalog is still loading and has no usable instance of the service. A
+   * critical instance does not count, because it is often the member's own, which is still
+   * starting.
+   */
   @Override
   public boolean request(String service) {
     CatalogSnapshot snapshot = snapshot();
@@ -64,7 +71,10 @@ public final class GossipSource implements CatalogSource {
     return () -> {};
   }
 
-  /** A change of the registry completes only after the engine has published it. */
+  /**
+   * Returns a completed future, because a change of the registry completes only after the engine
+   * has published it.
+   */
   @Override
   public CompletableFuture<Void> caughtUp() {
     return Futures.DONE;

@@ -108,7 +108,7 @@ final class ListenerFeed implements Subscription {
     return coalesced;
   }
 
-  /** A join followed by updates is still delivered as a join. */
+  /** Combines two events of one member. A join followed by updates is still delivered as a join. */
   private static MembershipEvent coalesced(MembershipEvent earlier, MembershipEvent later) {
     boolean down = later instanceof Failed || later instanceof Left || later instanceof Reaped;
     return earlier instanceof Joined && !down ? Joined.of(later.member()) : later;

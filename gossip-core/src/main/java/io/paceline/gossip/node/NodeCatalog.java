@@ -79,7 +79,10 @@ public final class NodeCatalog implements AutoCloseable {
     return registry;
   }
 
-  /** How often a check could not watch its connection because too many do. */
+  /**
+   * Returns how often a check could not watch its connection because the limit on watches was
+   * reached.
+   */
   long checkWatchesRefused() {
     return prober.watchesRefused();
   }

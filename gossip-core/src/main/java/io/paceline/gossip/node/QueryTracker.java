@@ -60,7 +60,7 @@ final class QueryTracker {
     }
   }
 
-  /** A query without a handler is dropped. */
+  /** Passes a query to its handler, or drops it if there is none. */
   void onQuery(ReceivedQuery query) {
     Consumer<ReceivedQuery> handler = handlers.get(query.name());
     if (handler != null) {

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
  */
 public final class BoundedPattern {
   /**
-   * RE2/J recurses for each step that consumes no text. A stack of 1 MiB overflowed at a cost of
-   * 4,000.
+   * The highest accepted cost. RE2/J recurses for each step that consumes no text. A stack of 1 MiB
+   * overflowed at a cost of 4,000.
    */
   static final int COST_MAX = 1_500;
 

@@ -17,7 +17,10 @@ final class ExpressionCost {
 
   private ExpressionCost() {}
 
-  /** An upper bound, or {@link Integer#MAX_VALUE} if it is larger. */
+  /**
+   * Returns an upper bound for the expression's expanded length, capped at {@link
+   * Integer#MAX_VALUE}.
+   */
   static int of(String expression) {
     long cost = 0;
     int end = 0;
@@ -30,7 +33,10 @@ final class ExpressionCost {
     return (int) Math.min(cost + expression.length() - end, Integer.MAX_VALUE);
   }
 
-  /** An empty quotation, {@code \Q\E}, can stand between a group and its count. */
+  /**
+   * Returns whether the count at this index may apply to a group. An empty quotation, {@code \Q\E},
+   * can stand between a group and its count.
+   */
   private static boolean mayFollowGroup(String expression, int at) {
     return expression.startsWith(")", at - 1) || expression.startsWith("\\E", at - 2);
   }

@@ -131,8 +131,9 @@ final class AckCollector {
   }
 
   /**
-   * A suspect is asked, but not waited for: one crash would delay every stop in the cluster. The
-   * same holds for a member that has announced its restart, which no peer suspects meanwhile.
+   * Returns whether a peer's ack is still awaited. A suspect is asked but not waited for, because
+   * one crash would otherwise delay every shutdown in the cluster. The same applies to a member
+   * that has announced its restart, which no peer suspects in the meantime.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
     return peer.suspicion() == Suspicion.NONE

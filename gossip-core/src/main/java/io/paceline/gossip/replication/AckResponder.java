@@ -15,7 +15,10 @@ import java.util.Map;
  * OwnerLog#withholdOutdated hidden the instances} that must get no more calls.
  */
 final class AckResponder {
-  /** A state that the local copy has not reached, and the owner's requests since the last ack. */
+  /**
+   * A state that the local copy has not reached yet, and how many ack requests the owner has sent
+   * since the last ack.
+   */
   private record Awaited(LogState state, long requests) {}
 
   private final String localName;
@@ -68,8 +71,10 @@ final class AckResponder {
   }
 
   /**
-   * The first request usually overtakes the broadcast. At the second, nearly every peer has the
-   * change. The owner is asked last, or it would send the change to a third of a large cluster.
+   * Fetches the missing changes, depending on how often the owner has requested an ack. The first
+   * request fetches nothing, because it has usually just overtaken the broadcast. At the second, a
+   * random peer is asked, because nearly all have the change by then. Only later requests fetch
+   * from the owner, which would otherwise have to send the change to a third of a large cluster.
    */
   private void fetch(CatalogPeer owner, long requests) {
     if (requests > 1) {

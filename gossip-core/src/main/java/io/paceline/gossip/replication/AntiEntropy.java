@@ -144,7 +144,10 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(wanted(owner))));
   }
 
-  /** Asks for logs in which a peer is ahead. It sends the first, and as many others as fit. */
+  /**
+   * Asks for logs in which a peer is ahead. The peer sends the first log, and as many others as
+   * fit.
+   */
   void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
     refused.onRequested(nowNanos, theirs.get(0).owner());
     List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
@@ -152,8 +155,9 @@ final class AntiEntropy {
   }
 
   /**
-   * A replica that is behind the floor needs the whole log, regardless of the peer's floor. So does
-   * one without room for more, because forged records may be what fills it.
+   * Returns the state from which to request an owner's log. The whole log is requested if the
+   * replica is missing or behind its floor, regardless of the peer's floor. It is also requested if
+   * the log was rejected at a limit, because the replica may be full of forged records.
    */
   private LogState wanted(String owner) {
     OwnerLog log = replicas.log(owner);

@@ -153,7 +153,8 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * Returns the newest broadcasts that fit; each leaves the queue when it was taken often enough.
+   * Returns the newest broadcasts that fit. A broadcast leaves the queue when it reaches the
+   * retransmit limit.
    */
   private List<LogBlock> take(int bytesMax, int copies) {
     List<LogBlock> blocks = new ArrayList<>();

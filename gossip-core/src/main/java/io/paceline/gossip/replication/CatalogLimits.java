@@ -47,7 +47,7 @@ final class CatalogLimits {
    */
   static final int STREAM_BYTES = 1 << 20;
 
-  /** Response bytes per second. The next digest fetches the rest. */
+  /** The limit on response bytes per second. The next digest fetches whatever exceeds it. */
   static final int ANSWER_BYTES = 32 << 20;
 
   /**
@@ -62,10 +62,10 @@ final class CatalogLimits {
    */
   static final int LISTED_OWNERS = 64;
 
-  /** Logs of dead or left owners; at the limit, the oldest is evicted. */
+  /** How many logs of dead or left owners are kept. At the limit, the oldest is evicted. */
   static final int LOGS_DOWN = 10_000;
 
-  /** Broadcasts buffered for owners that are not yet known as members. */
+  /** How many broadcasts are buffered for owners that are not yet known as members. */
   static final int EARLY_BLOCKS = 256;
 
   /** The total size of the broadcasts that are buffered for unknown owners. */
@@ -89,7 +89,7 @@ final class CatalogLimits {
   /** The size limit of a fragmented message, which is enough for the largest log. */
   static final int TRANSFER_BYTES = 20 << 20;
 
-  /** The names of services that are remembered for the rejected changes of all members. */
+  /** How many service names are remembered for rejected changes, across all members. */
   static final int REFUSED_SERVICES = 1_024;
 
   private CatalogLimits() {}

@@ -22,7 +22,10 @@ public interface CatalogOutbox {
     return false;
   }
 
-  /** A peer sends fragments: its streams do not reach the local member. */
+  /**
+   * Reports that a peer sends fragments, which means that its streams do not reach the local
+   * member.
+   */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
   /** Logs that a limit was reached in an exchange that concerns the given member. */
@@ -36,6 +39,9 @@ public interface CatalogOutbox {
     step.run();
   }
 
-  /** The local log has started this epoch. A node with a data directory stores the number. */
+  /**
+   * Reports that the local log has started this epoch. A node with a data directory stores the
+   * number.
+   */
   void epochChosen(long epoch);
 }

@@ -75,7 +75,7 @@ public final class CatalogProtocol {
   /** The version of the protocol, in the tag and in every message. */
   public static final int VERSION = 1;
 
-  /** Starts every catalog message, and no message of Serf. */
+  /** The first byte of every catalog message. No Serf message starts with it. */
   public static final int FIRST_BYTE = 0xC0;
 
   private final String localName;
@@ -177,7 +177,7 @@ public final class CatalogProtocol {
     }
   }
 
-  /** A member, possibly the local one, became alive or suspect, or was updated. */
+  /** Handles a member, possibly the local one, that became alive or suspect, or was updated. */
   public void onMemberUp(long nowNanos, CatalogPeer peer) {
     if (peer.name().equals(localName)) {
       view.showLocal(peer, local.registrations());
@@ -203,8 +203,9 @@ public final class CatalogProtocol {
   }
 
   /**
-   * A member is dead or has left. Its log is kept for longer than its entry in the member table, so
-   * that a partition that heals later neither transfers it again nor exposes an older copy.
+   * Handles a member that is dead or has left. Its log is kept for longer than its entry in the
+   * member table, so that a partition that heals later neither transfers it again nor exposes an
+   * older copy.
    */
   public void onMemberDown(long nowNanos, String name) {
     if (name.equals(localName)) {
@@ -219,8 +220,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Streams to a member are blocked. What was sent by stream since then is lost, so the logs are
-   * compared. The digest is sent as a fragment, which signals the blocked streams to the member.
+   * Compares logs with a member that streams no longer reach, because the messages sent on them
+   * were lost. The digest is sent as a fragment, which signals the blocked streams to the member.
    */
   public void onTcpBlocked(String name) {
     CatalogPeer peer = peers.capable(name);
@@ -229,7 +230,7 @@ public final class CatalogProtocol {
     }
   }
 
-  /** A member was rejected at a limit, so its services are missing. */
+  /** Records that a member was rejected at a limit, so its services are missing. */
   public void onMemberRefused(long nowNanos) {
     refusedMembers.onRefused(nowNanos);
   }
@@ -327,7 +328,7 @@ public final class CatalogProtocol {
     catchUp.knowsMembers(value);
   }
 
-  /** This node has found members of which its earlier peers do not know yet. */
+  /** Records that this node has found members of which its earlier peers do not know yet. */
   public void onClusterFoundLate(long nowNanos) {
     catchUp.onClusterFoundLate(nowNanos);
   }

@@ -106,8 +106,9 @@ final class CatchUp {
   }
 
   /**
-   * A peer that has joined through this node would take its partial catalog for that of the whole
-   * cluster, until gossip has brought it the other members.
+   * Briefly stops telling peers how complete the catalog is, while this node catches up. A peer
+   * that has joined through this node would otherwise mistake the partial catalog for that of the
+   * whole cluster, until it learns of the other members.
    */
   void onClusterFoundLate(long nowNanos) {
     membersSpreading = true;
@@ -140,7 +141,7 @@ final class CatchUp {
   }
 
   /**
-   * A summary has arrived.
+   * Handles a peer's summary.
    *
    * @param requested whether logs were requested because of it
    */
@@ -165,8 +166,9 @@ final class CatchUp {
   }
 
   /**
-   * A response has arrived that was too large for datagrams, so it may be one page of many. Only a
-   * page with missing logs leads to the next request, or duplicates would multiply.
+   * Handles a response that was too large for datagrams, and so may be one page of many. The next
+   * page is requested only if this one supplied missing logs, because duplicate pages would
+   * otherwise multiply.
    */
   void onPage(long nowNanos) {
     Target pending = target;
@@ -185,7 +187,10 @@ final class CatchUp {
     }
   }
 
-  /** Logs may have arrived. */
+  /**
+   * Checks whether the awaited logs have arrived, and if so, ends the catch-up or asks another
+   * peer.
+   */
   void onProgress(long nowNanos) {
     Target pending = target;
     if (pending == null) {

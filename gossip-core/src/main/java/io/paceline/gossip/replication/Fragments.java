@@ -32,7 +32,7 @@ final class Fragments {
   /** This many duplicate acks indicate a loss; fewer indicate reordering. */
   private static final int DUPLICATE_ACKS = 3;
 
-  /** Digests without a new fragment, after which a transfer is forgotten. */
+  /** How many digests may pass without a new fragment before a transfer is dropped. */
   private static final int IDLE_MAX = 5;
 
   private static final class Outgoing {
@@ -43,7 +43,10 @@ final class Fragments {
     private int sent;
     private int duplicateAcks;
 
-    /** After a loss: fragments before this one that are still missing were lost as well. */
+    /**
+     * How many fragments had been sent when a loss was last detected. Those that are still missing
+     * count as lost too.
+     */
     private int recoverUntil;
 
     private int attempts;
@@ -165,8 +168,9 @@ final class Fragments {
   }
 
   /**
-   * Before each digest: sends again what was not acked. Gives up after some attempts, and if the
-   * peer is dead or has moved: its address may belong to another cluster by now.
+   * Retransmits the unacknowledged fragments; runs before each digest. Gives up after a few
+   * attempts, or if the peer is dead or has moved: its address may belong to another cluster by
+   * now.
    */
   void repeatUnacked() {
     if (sending.isEmpty()) {

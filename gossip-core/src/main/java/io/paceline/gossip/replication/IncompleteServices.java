@@ -74,7 +74,10 @@ final class IncompleteServices {
     remove(new Key(Kind.UNCONFIRMED, member));
   }
 
-  /** An instance of the service is hidden. Its member may yet refute the crash. */
+  /**
+   * Marks a service as stale because its instance on a crashed member is hidden. The member may
+   * still refute the crash.
+   */
   void onCrash(long sinceNanos, String member, String service) {
     add(
         new Key(Kind.CRASHED, member),

@@ -26,7 +26,10 @@ import java.util.Set;
 final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
 
-  /** A service that is within the limits: as it was given, on the wire, and as peers read it. */
+  /**
+   * A service that is within the limits, in three forms: as registered, as encoded, and as peers
+   * decode it.
+   */
   private record Encoded(ServiceInstance source, Bytes body, ServiceInstance replicated) {
     int bytes() {
       return new CatalogRecord(source.id(), 0, body, null).bytes();
@@ -79,7 +82,8 @@ final class LocalLog {
   }
 
   /**
-   * Takes the stored epoch (0 without a data directory) and a boot id that is unique to this run.
+   * Initializes the log with the stored epoch (0 without a data directory) and a boot id that is
+   * unique to this run.
    */
   void start(long epochStored, long bootId) {
     epochChosen = epochStored;
@@ -95,7 +99,10 @@ final class LocalLog {
     return log.upTo() == 0 && log.logId().epoch() <= 1;
   }
 
-  /** Records an epoch that a peer has seen, unless following it could use up the epochs. */
+  /**
+   * Records an epoch that a peer has seen. An epoch that is too far ahead is ignored, so that
+   * forged claims cannot exhaust the range.
+   */
   void witnessEpoch(long epoch) {
     if (epoch - epochChosen <= CatalogLimits.EPOCH_STEP) {
       epochWitnessed = Math.max(epochWitnessed, epoch);
@@ -103,8 +110,9 @@ final class LocalLog {
   }
 
   /**
-   * Returns whether a peer holds something under the local name that only a new epoch replaces. A
-   * copy with a far epoch needs none: {@link AntiEntropy} resets it.
+   * Returns whether a peer's copy of the local log can be replaced only by starting a new epoch.
+   * That is not needed if the two epochs are far apart, because {@link AntiEntropy} then resets the
+   * copy.
    */
   boolean conflictsWith(LogState claim) {
     if (!isPublished() || isBlank()) {

@@ -21,7 +21,8 @@ record LogId(long epoch, long bootId) implements Comparable<LogId> {
   }
 
   /**
-   * Returns whether the epochs are too far apart to be ordered: one of them stems from a forgery.
+   * Returns whether the epochs are too far apart to be ordered: one of them must be the result of a
+   * forgery.
    */
   boolean isFarFrom(LogId other) {
     return Math.abs(epoch - other.epoch) > CatalogLimits.EPOCH_STEP;

@@ -81,7 +81,10 @@ final class LogPublisher {
 
   // The epoch.
 
-  /** A peer is available. Asks members in turn until one responds. */
+  /**
+   * Starts asking peers for the previous epoch, one at a time until one responds. Does nothing if
+   * that has already started, or the log is published.
+   */
   void onPeerAvailable(long nowNanos) {
     if (hold != null || local.isPublished()) {
       return;
@@ -143,7 +146,7 @@ final class LogPublisher {
 
   // Changes.
 
-  /** The local log has changed. */
+  /** Sends a change of the published log, immediately unless another was sent a moment ago. */
   void onLocalChange(long nowNanos) {
     if (!local.isPublished() || flush != null) {
       return;

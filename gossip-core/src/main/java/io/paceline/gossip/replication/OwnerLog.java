@@ -54,7 +54,10 @@ final class OwnerLog {
   private final Map<String, CatalogRecord> byId = new LinkedHashMap<>();
   private final TreeMap<Long, CatalogRecord> byVersion = new TreeMap<>();
 
-  /** The ids whose instances are not shown, each with the version of the change that says so. */
+  /**
+   * The IDs of the hidden instances, each with the version of the rejected change that made it
+   * outdated.
+   */
   private final Map<String, Long> withheld = new HashMap<>(); // looked up only
 
   private LogId logId;
@@ -112,7 +115,8 @@ final class OwnerLog {
   }
 
   /**
-   * Returns whether it lacks changes whose tombstones were dropped, so that it needs the whole log.
+   * Returns whether this copy lacks changes whose tombstones were dropped, so that it needs the
+   * whole log.
    */
   boolean isBehindFloor() {
     return seen.upTo() < floor;
@@ -201,12 +205,12 @@ final class OwnerLog {
 
   // The owner's own changes.
 
-  /** The owner registers or replaces a service. */
+  /** Registers or replaces a service. Only the log's owner calls this. */
   void put(String id, Bytes body, ServiceInstance instance) {
     apply(new CatalogRecord(id, nextVersion(), body, instance));
   }
 
-  /** The owner removes a service that the log contains. */
+  /** Removes a service that the log contains. Only the log's owner calls this. */
   void remove(String id) {
     apply(CatalogRecord.tombstone(id, nextVersion()));
   }
@@ -420,7 +424,9 @@ final class OwnerLog {
     return growth;
   }
 
-  /** Returns how many ids it would have after a block of the same generation, at most. */
+  /**
+   * Returns an upper bound for the number of records after merging a block of the same generation.
+   */
   int sizeWith(LogBlock block) {
     if (block.whole()) {
       return block.records().size();

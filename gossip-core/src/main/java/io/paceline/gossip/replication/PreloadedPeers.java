@@ -9,7 +9,7 @@ public final class PreloadedPeers {
   final PeerTable.Index index;
   final CatalogSnapshot nodes;
 
-  /** The state of a catalog that has seen these members join. */
+  /** Creates the state of a catalog that has seen these members join. */
   public PreloadedPeers(List<CatalogPeer> members) {
     PeerTable.Index all = PeerTable.Index.EMPTY;
     SnapshotBuilder builder = new SnapshotBuilder();

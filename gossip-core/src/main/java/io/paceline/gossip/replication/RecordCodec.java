@@ -86,7 +86,10 @@ public final class RecordCodec {
     return fields.toBytes();
   }
 
-  /** Replaces the service field, so that releases without external nodes show nothing wrong. */
+  /**
+   * Writes the field for an instance on an external node. It replaces the service field, so that a
+   * release without external nodes does not show the instance on the wrong node.
+   */
   private static void writeExternal(MsgpackWriter out, String service, NodeEntry node) {
     out.arrayHeader(node.id().isPresent() ? 7 : 6).string(service);
     out.string(node.name()).string(node.address()).string(node.datacenter());

@@ -26,6 +26,8 @@ final class RefusedLogs {
   private static final String REASON = "the services of a member exceed a limit of the catalog";
 
   /**
+   * The rejected changes of one owner.
+   *
    * @param state the latest that was rejected
    * @param retryAtNanos the time before which it is not requested
    * @param services those of all rejected changes; mutable
@@ -71,7 +73,10 @@ final class RefusedLogs {
     this.outbox = outbox;
   }
 
-  /** {@code held} is the local copy of the owner's log, if there is one. */
+  /**
+   * Records a rejected block, and marks its services as stale. The argument {@code held} is the
+   * local copy of the owner's log, if there is one.
+   */
   void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable OwnerLog held) {
     String name = owner.name();
     LogState state = LogState.of(block);
@@ -128,7 +133,10 @@ final class RefusedLogs {
         Stream.ofNullable(record.decoded(owner).instance()));
   }
 
-  /** Returns whether marking the service covers the instance. An external node needs more. */
+  /**
+   * Adds an instance's service to a refusal, if there is room. Returns whether marking that service
+   * as stale is enough, which it never is for an instance on an external node.
+   */
   private boolean remember(Refusal refusal, ServiceInstance instance) {
     if (services < CatalogLimits.REFUSED_SERVICES && refusal.services.add(instance.service())) {
       services++;

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * There is no room to remember them, but each push/pull offers them again.
  */
 final class RefusedMembers {
-  /** Longer than the push/pull interval of the largest cluster. */
+  /**
+   * How long the catalog stays stale after a rejection. It exceeds the push/pull interval of the
+   * largest cluster.
+   */
   static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(6);
 
   private final CatalogView view;

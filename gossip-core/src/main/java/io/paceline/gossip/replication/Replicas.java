@@ -201,7 +201,9 @@ final class Replicas {
     return log != null && clearDown(log) ? log : null;
   }
 
-  /** Returns whether its owner was recorded as down. */
+  /**
+   * Clears the record that a log's owner is dead or has left, and returns whether there was one.
+   */
   private boolean clearDown(OwnerLog log) {
     boolean wasDown = downSince.remove(log.owner()) != null;
     downHeapBytes -= wasDown ? log.heapBytes() : 0;
@@ -334,7 +336,10 @@ final class Replicas {
         : null;
   }
 
-  /** New records must fit beside those that they replace, whose parts may have other holders. */
+  /**
+   * Makes room for decoding new records, and returns whether they fit. The records that they
+   * replace do not count as free, because other records may share their parts.
+   */
   private boolean makeRoomToDecode(long bytes) {
     return bytes <= FairBudget.room(0, 0, account.limit())
         && makeRoom(() -> account.tryResize(heapBytes() + bytes));

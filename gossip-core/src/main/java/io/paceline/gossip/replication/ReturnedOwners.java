@@ -85,7 +85,7 @@ final class ReturnedOwners {
   }
 
   /**
-   * A summary has arrived.
+   * Handles a peer's summary.
    *
    * @param requested whether logs were requested because of it
    */
@@ -105,7 +105,7 @@ final class ReturnedOwners {
     }
   }
 
-  /** These blocks have been merged or rejected. */
+  /** Shows the logs that have become current, after these blocks were merged or rejected. */
   void onBlocks(long nowNanos, List<LogBlock> blocks) {
     for (LogBlock block : blocks) {
       Unconfirmed pending = byOwner.get(block.owner());

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The nodes of the members in the visible catalog. Serf tells "web" from "Web", but a catalog has
- * one node for both. It shows a Paceline member before any other, and then the first by name, so
- * the result does not depend on arrival order.
+ * The nodes of the members in the visible catalog. Serf distinguishes "web" from "Web", but a
+ * catalog has one node for both. It shows a Paceline member before any other, and then the first by
+ * name, so the result does not depend on arrival order.
  */
 final class ShownNodes {
   private final SnapshotBuilder builder;
   private final Predicate<String> isMember;
 
-  /** Only names that have several spellings, by their lower case; looked up, never iterated. */
+  /** The nodes whose names differ only in case, by lower-case name; looked up, never iterated. */
   private final Map<String, NavigableMap<String, NodeEntry>> spellings = new HashMap<>();
 
   ShownNodes(SnapshotBuilder builder, Predicate<String> isMember) {
@@ -28,7 +28,7 @@ final class ShownNodes {
     this.isMember = isMember;
   }
 
-  /** Returns whether a member has this name, in any case. */
+  /** Returns whether a member has this name, ignoring case. */
   boolean has(String name) {
     return member(name).isPresent();
   }

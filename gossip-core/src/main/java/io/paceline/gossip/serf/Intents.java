@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
  * later one wins, regardless of arrival order. {@link MemberStates} applies it.
  */
 final class Intents {
-  /** SWIM's leave follows the intent within the broadcast timeout of 5 s. */
+  /**
+   * How long a peer may stay in the leaving status. SWIM's leave follows the intent within the
+   * broadcast timeout of 5 s.
+   */
   private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final String localName;
@@ -169,8 +172,8 @@ final class Intents {
   }
 
   /**
-   * An older intent still in transit must not count as a new intent about an unknown member. It
-   * would replace this one in the broadcast queue.
+   * Remembers the Lamport time of a prune. An older intent still in transit must not count as a new
+   * intent about an unknown member. It would replace this one in the broadcast queue.
    */
   private void rememberPruned(long nowNanos, LeaveIntent intent) {
     recent.offer(nowNanos, intent.node(), false, intent.lTime());
@@ -192,7 +195,8 @@ final class Intents {
   }
 
   /**
-   * A join with the same time as a leave comes from a later run; see {@link RecentIntents#offer}.
+   * Returns whether a join intent overrides the member's status. A join with the same time as a
+   * leave comes from a later run; see {@link RecentIntents#offer}.
    */
   private static boolean isLater(JoinIntent intent, MemberEntry entry) {
     return intent.lTime() > entry.statusLTime()

@@ -82,7 +82,10 @@ final class KeyQueries {
       this.out = out;
     }
 
-    /** The local response arrives before this method is called. */
+    /**
+     * Records the query that was sent. It may already be complete, because the local response
+     * arrives before this call.
+     */
     void begun(long nowNanos, QueryMessage begun) {
       query = begun;
       finishIfAll(nowNanos);
@@ -139,7 +142,10 @@ final class KeyQueries {
     }
   }
 
-  /** See {@link Queries#merge}. Later push/pulls do not count: they can overtake a new query. */
+  /**
+   * Rejects key changes older than the query clock of a seed or of the first peer; see {@link
+   * Queries#merge}. Later push/pulls do not count: they can overtake a new query.
+   */
   void onPeerClock(long peerTime, boolean joining) {
     if (joining || !knowsClock) {
       changesFrom = Math.max(changesFrom, peerTime);

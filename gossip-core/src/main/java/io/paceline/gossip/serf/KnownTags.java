@@ -23,7 +23,7 @@ final class KnownTags {
         }
       };
 
-  /** A member with malformed tags is treated as having none. */
+  /** Returns the decoded tags. A member with malformed tags is treated as having none. */
   Map<String, String> of(Bytes meta) {
     Map<String, String> tags = byMeta.get(meta);
     if (tags == null) {

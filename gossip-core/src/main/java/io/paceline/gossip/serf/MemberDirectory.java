@@ -103,7 +103,10 @@ final class MemberDirectory {
     return heapBytes > heap.limit();
   }
 
-  /** Returns how near it is to a limit. Former members do not count, because they make room. */
+  /**
+   * Returns how close the directory is to a limit, where 1 means full. Former members do not count,
+   * because they can be evicted.
+   */
   double utilization(int membersMax) {
     double upBytes =
         entries().stream()

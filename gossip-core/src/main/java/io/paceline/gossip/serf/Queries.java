@@ -225,7 +225,10 @@ final class Queries {
     }
   }
 
-  /** {@code _serf_ping} needs only its ack; unknown internal queries get no response. */
+  /**
+   * Handles one of Serf's internal queries. {@code _serf_ping} needs only its ack; unknown internal
+   * queries get no response.
+   */
   private void handleInternal(long nowNanos, QueryMessage query) {
     if (query.name().equals(CONFLICT)) {
       answerConflict(nowNanos, query);

@@ -98,7 +98,7 @@ final class Reconnects {
         });
   }
 
-  /** Exchanges states with a former member that has acked its name. */
+  /** Exchanges states with a former member that has acked a ping addressed to its name. */
   void reconnect(long nowNanos, PeerAddress address) {
     dialed.add(address);
     swim.pushPull(nowNanos, address, true);

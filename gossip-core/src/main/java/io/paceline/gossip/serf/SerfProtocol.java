@@ -165,8 +165,8 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   /**
-   * Exchanges states with a former member that has acked its name. Unlike after a join, events that
-   * were sent meanwhile are delivered.
+   * Exchanges states with a former member that has acked a ping addressed to its name. Unlike after
+   * a join, events that were sent meanwhile are delivered.
    */
   public void reconnect(long nowNanos, PeerAddress address) {
     reconnects.reconnect(nowNanos, address);
@@ -345,7 +345,8 @@ public final class SerfProtocol implements SwimDelegate {
   // ---- push/pull ----
 
   /**
-   * The encoding is cached, because it lists every member and rarely changes between push/pulls.
+   * Returns this layer's encoded state. The encoding is cached, because it lists every member and
+   * rarely changes between push/pulls.
    */
   @Override
   public Bytes localState(long nowNanos, boolean join) {

@@ -210,7 +210,10 @@ final class CrashReports {
       }
     }
 
-    /** New samples may change the length of a step while it lasts. */
+    /**
+     * Waits for the end of a step. It checks repeatedly, because new round-trip samples may change
+     * the step's length.
+     */
     private void awaitEndOfStep(long nowNanos, long beganNanos) {
       long leftNanos = stepNanos() - (nowNanos - beganNanos);
       if (leftNanos <= 0) {

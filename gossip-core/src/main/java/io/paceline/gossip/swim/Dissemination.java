@@ -79,8 +79,9 @@ final class Dissemination {
   }
 
   /**
-   * SWIM's broadcasts go first, as in memberlist. But if they have left no room for the delegate's,
-   * those go first in the next packet. In a rollout they would otherwise wait for seconds.
+   * Fills a packet with broadcasts. SWIM's broadcasts go first, as in memberlist. But if they have
+   * left no room for the delegate's, those go first in the next packet. In a rollout they would
+   * otherwise wait for seconds.
    */
   private void fill(long nowNanos, PacketBuilder packet) {
     boolean delegateFirst = delegateStarved;
@@ -175,8 +176,9 @@ final class Dissemination {
   }
 
   /**
-   * A suspect or dead member receives only its own state. Its address may have been given to a
-   * member of another cluster, which would merge both if it learned of a third member.
+   * Sends a gossip packet to a member, and returns it. A suspect or dead member receives only its
+   * own state. Its address may have been given to a member of another cluster, which would merge
+   * both if it learned of a third member.
    */
   private PacketBuilder gossip(long nowNanos, SwimMember member) {
     PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);
@@ -193,8 +195,8 @@ final class Dissemination {
   }
 
   /**
-   * The gossip interval with jitter. Members that received a broadcast at the same moment must not
-   * gossip in lockstep. When a partition heals, each half would otherwise use up the
+   * Returns the gossip interval with jitter. Members that received a broadcast at the same moment
+   * must not gossip in lockstep. When a partition heals, each half would otherwise use up the
    * retransmissions internally before it knows the members of the other half.
    */
   private long nextIntervalNanos() {

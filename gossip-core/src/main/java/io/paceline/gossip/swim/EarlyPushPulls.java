@@ -80,7 +80,8 @@ final class EarlyPushPulls {
   }
 
   /**
-   * In a large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
+   * Returns whether to postpone the push/pull until the backlog of broadcasts has cleared. In a
+   * large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
    * repeated while they are under way. A member to which much of the cluster is new does not wait:
    * it has just joined or was cut off, so the broadcasts were not sent to it.
    */

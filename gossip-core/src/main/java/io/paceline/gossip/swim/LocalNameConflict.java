@@ -127,7 +127,10 @@ final class LocalNameConflict {
     }
   }
 
-  /** Returns false if nothing was done, because too many pings are under way. */
+  /**
+   * Pings the other process. Returns false if nothing was done, because too many pings are under
+   * way.
+   */
   private boolean ping(
       long nowNanos, String name, PeerAddress other, AddressChallenges.Outcome outcome) {
     long waitNanos = core.config.probe().interval().toNanos();

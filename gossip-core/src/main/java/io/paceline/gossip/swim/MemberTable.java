@@ -103,7 +103,7 @@ final class MemberTable {
     return memberOf(index.byName.get(name));
   }
 
-  /** The members in any state whose names differ from this one, but only in case. */
+  /** Returns the members in any state whose names differ from this one, but only in case. */
   List<SwimMember> namesakes(String name) {
     return index.namesakes(name);
   }
@@ -285,7 +285,8 @@ final class MemberTable {
   }
 
   /**
-   * Returns a random member that is dead, but was not before the given time; null if there is none.
+   * Returns a random member that was declared dead at or after the given time, or null if there is
+   * none.
    *
    * @param sinceNanos must not decrease from call to call
    */

@@ -139,9 +139,9 @@ final class Membership {
   }
 
   /**
-   * A member that was declared dead may be alive and yet unreachable, for instance because it
-   * advertises a wrong address. With memberlist it then flaps between alive and dead. So it has to
-   * ack a ping first.
+   * Handles an alive message that has passed admission. A member that was declared dead may be
+   * alive and yet unreachable, for instance because it advertises a wrong address. With memberlist
+   * it then flaps between alive and dead. So it has to ack a ping first.
    */
   private void onAdmitted(long nowNanos, @Nullable SwimMember known, Alive alive, boolean trusted) {
     if (known == null) {
@@ -265,8 +265,9 @@ final class Membership {
   }
 
   /**
-   * A member that returns at another address may not know its previous incarnation. We keep the
-   * known one, so that older messages stay invalid. The member learns of it and refutes.
+   * Returns the claim with at least the given incarnation. A member that returns at another address
+   * may not know its previous incarnation. We keep the known one, so that older messages stay
+   * invalid. The member learns of it and refutes.
    */
   private static Alive atLeast(long incarnation, Alive claim) {
     return claim.incarnation() >= incarnation
@@ -291,7 +292,10 @@ final class Membership {
 
   // ---- claims that only the member can decide ----
 
-  /** Returns the entry, whose incarnation is lowered if the member has started again from 1. */
+  /**
+   * Handles an alive message from the member itself. Returns the entry, whose incarnation is
+   * lowered if the member has started again from 1.
+   */
   private SwimMember onFirstHand(SwimMember known, Alive alive) {
     checks.onReply(known.name());
     if (!SwimLimits.isInUpperHalf(known.incarnation())
@@ -442,8 +446,9 @@ final class Membership {
   }
 
   /**
-   * A local probe failed. This counts even if the target has no incarnation left to refute with.
-   * Otherwise a forged maximum incarnation would keep it from ever being declared dead.
+   * Suspects a member after a local probe has failed. This counts even if the target has no
+   * incarnation left to refute with. Otherwise a forged maximum incarnation would keep it from ever
+   * being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
     SwimMember known = core.table.get(target.name());
@@ -479,7 +484,8 @@ final class Membership {
   }
 
   /**
-   * The first confirmation is broadcast even if none is expected, because it is visible to users.
+   * Records a confirmation of a suspicion. The first confirmation is broadcast even if none is
+   * expected, because it is visible to users.
    */
   private void confirm(long nowNanos, SwimMember known, Suspicions.Timer running, Suspect suspect) {
     String node = suspect.node();
@@ -513,8 +519,9 @@ final class Membership {
   }
 
   /**
-   * A member that seems to be cut off keeps the verdict to itself (rule M6). If the broadcast
-   * arrived, the cut would have healed, and peers would declare a healthy member dead.
+   * Declares a suspect dead. A member that seems to be cut off keeps the verdict to itself (rule
+   * M6). If the broadcast arrived, the cut would have healed, and peers would declare a healthy
+   * member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
@@ -601,8 +608,8 @@ final class Membership {
   }
 
   /**
-   * memberlist ignores dead messages about a member that is already dead or left. An alive message
-   * that is older than the latest of them can then revive the member.
+   * Applies a dead message. If the member is already dead or left, its incarnation is still raised.
+   * memberlist ignores such a message, so an older alive message can revive the member there.
    */
   private void applyDead(long nowNanos, SwimMember known, Dead dead) {
     if (!deadOverrides(dead.incarnation(), known)) {
@@ -613,8 +620,9 @@ final class Membership {
   }
 
   /**
-   * A death that comes without warning starts a short suspicion (rule M6). When a partition heals,
-   * each side still broadcasts that the members of the other are dead.
+   * Returns whether a dead message is deferred, so that the member can refute it. A death that
+   * comes without warning starts a short suspicion (rule M6). When a partition heals, each side
+   * still broadcasts that the members of the other are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
     if (!core.uses(Mechanism.REFUTABLE_DEATHS)) {
@@ -661,7 +669,10 @@ final class Membership {
    * of it.
    */
 
-  /** Alive needs a strictly higher incarnation, whatever the known state is. */
+  /**
+   * Returns whether an alive message overrides the known state. In any state, that takes a strictly
+   * higher incarnation.
+   */
   private static boolean aliveOverrides(long incarnation, SwimMember known) {
     return incarnation > known.incarnation();
   }

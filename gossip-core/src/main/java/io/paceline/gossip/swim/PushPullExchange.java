@@ -105,8 +105,8 @@ final class PushPullExchange {
   }
 
   /**
-   * The half of a push/pull that datagrams can carry: sends a peer the members that are alive or
-   * have left. The peer does the same when it is its turn.
+   * Sends a peer the members that are alive or have left, in datagrams. This replaces the push half
+   * of a push/pull. The peer does the same when it is its turn.
    */
   private void gossipMembers(SwimMember peer) {
     PacketBuilder packet = new PacketBuilder(peer, peer.address(), core.sizer);
@@ -156,7 +156,9 @@ final class PushPullExchange {
     }
   }
 
-  /** Called after every input: peers that gossip does not reach get the whole state instead. */
+  /**
+   * Schedules push/pulls with the peers that gossip does not reach. It is called after every input.
+   */
   void arm(long nowNanos) {
     if (fallback.isAnyBehind() && (catchUp == null || !catchUp.isPending())) {
       long earliest = lastCatchUpNanos + core.config.probe().interval().toNanos();
@@ -222,8 +224,9 @@ final class PushPullExchange {
   }
 
   /**
-   * memberlist sends its state before the merge hook runs, and does not report a rejection. Here a
-   * rejected peer receives an error and no state.
+   * Responds to a push/pull that a peer has opened. memberlist sends its state before the merge
+   * hook runs, and does not report a rejection. Here a rejected peer receives an error and no
+   * state.
    */
   private void onOpened(long nowNanos, StreamId stream, PushPull state) {
     if (isRefused(state.join(), state)) {
@@ -242,7 +245,7 @@ final class PushPullExchange {
     return refused;
   }
 
-  /** A stream ended without the peer's state. */
+  /** Handles a stream that ended before the peer's state arrived. */
   void onFailed(long nowNanos, StreamId stream, String error) {
     ObjLongConsumer<List<PushPullNode>> shown = inspected.remove(stream);
     if (shown != null) {
@@ -264,15 +267,19 @@ final class PushPullExchange {
   }
 
   /**
-   * The fast path for a converged cluster, which saves thousands of lookups. It does not apply if a
-   * member is suspect, because the peer's suspicion counts as a confirmation.
+   * Returns whether a peer's member list has nothing to merge. This is the fast path for a
+   * converged cluster, which saves thousands of lookups. It does not apply if a member is suspect,
+   * because the peer's suspicion counts as a confirmation.
    */
   private boolean isKnown(List<PushPullNode> nodes) {
     return nodes.equals(core.table.shown())
         && nodes.stream().noneMatch(node -> node.state() == SwimState.SUSPECT);
   }
 
-  /** A dead report only starts a suspicion: the member gets its chance to refute. */
+  /**
+   * Merges one member of a peer's state. A report that it is dead only starts a suspicion, so that
+   * the member can refute.
+   */
   private void mergeNode(long nowNanos, PushPullNode node, OnAlive onAlive) {
     switch (node.state()) {
       case ALIVE -> onAlive.accept(nowNanos, alive(node));

@@ -238,8 +238,9 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * A timer that is late by as long as a probe may take means that this process did not run
-   * (garbage collection, or a suspended machine). It does not affect local health (rule M5).
+   * Counts a pause of this process. A timer that is late by as long as a probe may take means that
+   * this process did not run (garbage collection, or a suspended machine). It does not affect local
+   * health (rule M5).
    */
   private void countStall(long nowNanos) {
     long due = core.timers.next();
@@ -374,7 +375,10 @@ public final class SwimProtocol implements SwimView {
     return core.health.score();
   }
 
-  /** Returns the names of the alive peers that only the other protocol reaches, sorted. */
+  /**
+   * Returns the sorted names of the alive or suspect peers for which the given transport is
+   * blocked.
+   */
   public List<String> blockedPeers(Transport transport) {
     return fallback
         .blockedPeers(transport)

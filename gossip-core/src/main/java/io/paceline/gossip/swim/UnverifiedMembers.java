@@ -71,7 +71,10 @@ final class UnverifiedMembers {
   private final Map<Key, Candidate> asked = new HashMap<>(); // looked up, never iterated
   private final Map<String, Name> byName = new HashMap<>(); // looked up, never iterated
 
-  /** {@code onLeave} gets a leave that was held back, and the time. */
+  /**
+   * Creates an empty set. The callback {@code onLeave} receives each leave that was held back, and
+   * the time.
+   */
   UnverifiedMembers(SwimCore core, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
     this.core = core;
     this.onLeave = onLeave;
@@ -177,7 +180,10 @@ final class UnverifiedMembers {
     releaseLeave(nowNanos, of.key.name);
   }
 
-  /** A candidate has ended. If others have its name, the leave may be held back again. */
+  /**
+   * Releases the leave that was held back, when a candidate's verification ends. If other
+   * candidates have the same name, the leave may be held back again.
+   */
   private void releaseLeave(long nowNanos, String node) {
     Name name = requireNonNull(byName.get(node));
     Dead leave = name.leave;

@@ -94,7 +94,7 @@ final class EngineLoop {
     }
   }
 
-  /** One input of a batch. */
+  /** Handles one input of a batch. */
   void input(Input input) {
     GossipEngine owned = engine;
     if (owned == null) {
@@ -235,7 +235,7 @@ final class EngineLoop {
     afterPublish.add(output);
   }
 
-  /** Data was read from a socket, and more may be waiting. */
+  /** Records that data was read from a socket, and more may be waiting. */
   void onSocketActivity() {
     timer.onSocketActivity();
   }

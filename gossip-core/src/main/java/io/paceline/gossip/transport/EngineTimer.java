@@ -56,7 +56,7 @@ public final class EngineTimer {
     armed = loop.schedule(LoggedTask.of(this::onFired), delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Data was read from a socket in this pass of the loop. */
+  /** Records that data was read from a socket in this pass of the loop. */
   public void onSocketActivity() {
     active = true;
   }

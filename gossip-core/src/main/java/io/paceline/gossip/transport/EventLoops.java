@@ -50,7 +50,7 @@ public final class EventLoops implements AutoCloseable {
       return NIO;
     }
 
-    /** The innermost cause names the file that is missing. */
+    /** Describes a failure by its innermost cause, which names the missing file. */
     private static String reason(@Nullable Throwable failure) {
       Throwable cause = failure;
       while (cause != null && cause.getCause() != null) {
@@ -79,7 +79,10 @@ public final class EventLoops implements AutoCloseable {
     closeChannelsAtShutdown((SingleThreadEventLoop) streams());
   }
 
-  /** Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. */
+  /**
+   * Makes a loop close its channels when it shuts down. Netty 4.2 leaves the sockets open if a
+   * shutdown begins while the loop runs a task.
+   */
   private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
     loop.addShutdownHook(
         () -> {
@@ -93,7 +96,10 @@ public final class EventLoops implements AutoCloseable {
     return new OwnedThreads(work -> new FastThreadLocalThread(work, name));
   }
 
-  /** Netty 4.1 has these groups too: it is what Spring Boot 3 pins. */
+  /**
+   * Creates an event loop group of a type that also exists in Netty 4.1, the version that Spring
+   * Boot 3 pins.
+   */
   @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have
   private EventLoopGroup group(ThreadFactory threads) {
     return io == Io.EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class Faults {
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** It is longer than the pause between a peer's attempts to join. */
+  /**
+   * How long a fault counts as recent. It is longer than the pause between a peer's attempts to
+   * join.
+   */
   private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Logger log;
@@ -40,7 +43,7 @@ public final class Faults {
     this.log = LoggerFactory.getLogger(source);
   }
 
-  /** One kind. */
+  /** The count and the logging state of one kind of fault. */
   static final class Kind {
     private final LongAdder count = new LongAdder();
     private long loggedCount;
@@ -51,7 +54,7 @@ public final class Faults {
       count.increment();
     }
 
-    /** The count since this kind was last logged, or 0 if it should not be logged now. */
+    /** Returns the count since this kind was last logged, or 0 if it should not be logged now. */
     synchronized long toReport(long nowNanos) {
       long total = count.sum();
       if (loggedCount > 0 && nowNanos - loggedAtNanos < LOG_EVERY_NANOS) {
@@ -97,7 +100,7 @@ public final class Faults {
     }
   }
 
-  /** The JDK would write a socket address with a leading slash. */
+  /** Formats a peer, without the leading slash that the JDK gives a socket address. */
   private static String describe(Object peer) {
     return peer instanceof InetSocketAddress address && !address.isUnresolved()
         ? PeerAddress.of(address).toString()

@@ -293,7 +293,7 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Applies to the packets and streams that begin afterwards. */
+  /** Sets the routing for later packets and streams. */
   public void route(PeerRouting value) {
     routing = value;
   }
@@ -366,7 +366,10 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** What commands fail with once the driver is stopped, with the reason. */
+  /**
+   * Returns the exception with which commands fail once the driver is stopped. It includes the
+   * reason.
+   */
   public IllegalStateException stopped() {
     return engineLoop.stopped();
   }

@@ -24,6 +24,6 @@ public interface PeerRouting {
   /** Returns whether a datagram for this peer is sent, or dropped. */
   boolean deliversPacket(PeerAddress peer);
 
-  /** The address to connect to for a stream with this peer. */
+  /** Returns the address to connect to for a stream with this peer. */
   PeerAddress streamAddress(PeerAddress peer);
 }

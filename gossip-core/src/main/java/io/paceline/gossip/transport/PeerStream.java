@@ -53,7 +53,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   /** Called on the stream loop. */
   interface Listener {
-    /** {@link PeerStream#release} follows once the message is handled. */
+    /** Receives a message. {@link PeerStream#release} follows once the message is handled. */
     void onMessage(PeerStream stream, Message message);
 
     /** The stream ended, possibly on request. */
@@ -108,6 +108,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
+   * Creates the handler for a stream that a peer has opened.
+   *
    * @param slot the address for which {@link StreamLimits#open} has admitted it
    */
   static PeerStream incoming(
@@ -156,8 +158,9 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Only the text tells a refusal from other errors. If the system translates it, the refusal
-   * counts as a failure of unknown cause, from which the engine concludes nothing.
+   * Classifies a failure to connect. Only the message distinguishes a refusal from other errors. If
+   * the system translates it, the refusal counts as a failure of unknown cause, from which the
+   * engine concludes nothing.
    */
   private static CloseReason connectFailure(Throwable cause) {
     return String.valueOf(cause.getMessage()).contains("Connection refused")
@@ -216,7 +219,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     return taken;
   }
 
-  /** The message is handled: nothing of it is in memory any more. */
+  /** Releases the memory of a message that has been handled. */
   void release() {
     hold(0);
   }
@@ -238,14 +241,16 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** From now on the stream is idle until one side closes it, and needs no slot. */
+  /**
+   * Keeps the stream open until one side closes it. It no longer has a timeout or occupies a slot.
+   */
   void keep() {
     kept = true;
     cancelDeadline();
     returnSlot();
   }
 
-  /** Idempotent. */
+  /** Releases the stream's slot. Idempotent. */
   void returnSlot() {
     if (slot != null) {
       shared.limits().close(slot);
@@ -346,7 +351,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     closeFor(ctx, CloseReason.IO_ERROR);
   }
 
-  /** The kind under which {@link Faults} counts such a stream. */
+  /** Returns the kind under which {@link Faults} counts such a stream. */
   static String malformed(WireFormatException.Reason reason) {
     return "malformed stream: " + reason;
   }

@@ -14,10 +14,10 @@ import java.util.Map;
  * @param defaultPort the port of the entries that have none
  */
 public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
-  /** Every seed is a host. */
+  /** The absence of providers, so that every seed is a host. */
   public static final SeedProviders NONE = of(List.of(), PeerAddress.DEFAULT_PORT);
 
-  /** Providers with equal names are numbered. */
+  /** Indexes the providers by name. Providers with equal names are numbered. */
   public static SeedProviders of(List<SeedProvider> providers, int defaultPort) {
     Map<String, SeedProvider> byName = new LinkedHashMap<>();
     for (SeedProvider provider : providers) {
@@ -36,7 +36,10 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
     return kinds;
   }
 
-  /** A seed that names no provider is a host: a provider with that one entry. */
+  /**
+   * Returns the provider of a seed. A seed that names no provider is a host, and gets a provider
+   * that lists only that host.
+   */
   SeedProvider get(String seed) {
     return byName.getOrDefault(seed, self -> List.of(seed));
   }

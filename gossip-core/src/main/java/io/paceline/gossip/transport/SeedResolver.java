@@ -84,7 +84,7 @@ public final class SeedResolver implements AutoCloseable {
   private final Map<String, Lookup> running = new HashMap<>();
   private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
 
-  /** A resolver for hosts only, none of which is this process. */
+  /** Creates a resolver for hosts only, none of which is this process. */
   public SeedResolver(String name, Faults faults) {
     this(
         name,
@@ -139,7 +139,10 @@ public final class SeedResolver implements AutoCloseable {
             });
   }
 
-  /** A lookup that has timed out remains the seed's current one until its thread returns. */
+  /**
+   * Returns the running lookup of a seed, or starts one. A lookup that has timed out remains the
+   * seed's current one until its thread returns.
+   */
   private synchronized CompletableFuture<Found> lookup(String seed) {
     Lookup lookup = running.get(seed);
     if (lookup == null) {
@@ -231,7 +234,10 @@ public final class SeedResolver implements AutoCloseable {
     return new ArrayList<>(shuffled.subList(0, ADDRESSES_MAX));
   }
 
-  /** An entry is never logged: a command may print anything, even a secret. */
+  /**
+   * Resolves one entry of a seed. The entry is never logged, because a command may print anything,
+   * even a secret.
+   */
   private List<PeerAddress> addresses(String seed, @Nullable String entry) {
     List<PeerAddress> addresses = new ArrayList<>();
     try {
@@ -281,7 +287,10 @@ public final class SeedResolver implements AutoCloseable {
     }
   }
 
-  /** Counts a problem, and logs one a minute for each provider, and for all hosts together. */
+  /**
+   * Counts a problem. It logs at most one per minute for each provider, and one for all plain hosts
+   * together.
+   */
   private synchronized void report(String seed, String kind, String detail) {
     faults.countOnly(kind);
     String source = providers.byName().containsKey(seed) ? seed : "";
@@ -292,7 +301,10 @@ public final class SeedResolver implements AutoCloseable {
     }
   }
 
-  /** A lookup inside the operating system cannot be interrupted; its thread is a daemon. */
+  /**
+   * Stops the lookups and the providers. A lookup inside the operating system cannot be
+   * interrupted; its thread is a daemon.
+   */
   @Override
   public void close() {
     threads.shutdownNow();

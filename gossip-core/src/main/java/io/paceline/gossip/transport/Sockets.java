@@ -36,7 +36,10 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int SEND_QUEUE_BYTES = 1 << 20;
   private static final int BACKLOG = 256;
 
-  /** In chunks of 128 kB, two datagrams of any size. Netty's default pool begins with 4 MB. */
+  /**
+   * A pool with chunks of 128 kB, each enough for two datagrams of any size. Netty's default pool
+   * starts at 4 MB.
+   */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
 
@@ -138,7 +141,8 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     }
 
     /**
-     * NIO reads a whole batch before it calls the handlers, so it needs a buffer for each datagram.
+     * Returns the allocator for a transport. NIO reads a whole batch before it calls the handlers,
+     * so it needs a buffer for each datagram.
      */
     static RecvByteBufAllocator of(EventLoops.Io io) {
       return io == EventLoops.Io.EPOLL

@@ -21,7 +21,7 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
     this.faults = faults;
   }
 
-  /** One datagram. */
+  /** Passes a datagram on if its source is allowed, and otherwise drops it. */
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object received) {
     DatagramPacket packet = (DatagramPacket) received;
@@ -33,7 +33,7 @@ final class SourceFilter extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Returns whether a stream may be opened from there. */
+  /** Returns whether a stream may be opened from the given address. */
   boolean allowsStream(InetSocketAddress source) {
     boolean allows = allowed.test(source.getAddress());
     if (!allows) {

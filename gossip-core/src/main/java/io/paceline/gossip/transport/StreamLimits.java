@@ -27,7 +27,7 @@ final class StreamLimits {
   /** The slots reserved for members and this host. */
   static final int STREAMS_RESERVED = 32;
 
-  /** Half of it holds the largest message while it is decompressed. */
+  /** The memory limit of all streams. Half of it is enough to decompress the largest message. */
   static final long BYTES_MAX = HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20);
 
   private final Predicate<InetAddress> known;
@@ -72,7 +72,7 @@ final class StreamLimits {
     return memory.room(peer.host());
   }
 
-  /** Memory that is taken. */
+  /** Returns the bytes of memory in use. */
   long bytes() {
     return memory.total();
   }
@@ -81,7 +81,7 @@ final class StreamLimits {
     memory.release(peer.host(), count);
   }
 
-  /** Streams of peers that are open. */
+  /** Returns the number of open streams that peers have opened. */
   int streams() {
     return streams.size();
   }

@@ -100,7 +100,8 @@ public abstract class WanConfig {
   public abstract boolean externalSource();
 
   /**
-   * Returns the CA file for mutual TLS. It is present exactly if the certificate and the key are.
+   * Returns the CA file for mutual TLS. It is present if and only if the certificate and the key
+   * are.
    */
   public abstract Optional<Path> caFile();
 

@@ -27,8 +27,8 @@ final class Compression {
   }
 
   /**
-   * The bytes that the last decompression produced, even if it failed, because the cost is the
-   * same.
+   * Returns the bytes that the last decompression produced, even if it failed, because the cost is
+   * the same.
    */
   int produced() {
     return decoder.produced();

@@ -37,12 +37,12 @@ public final class FieldNames {
     names[slot] = name;
   }
 
-  /** The known name with these bytes, or {@link #UNKNOWN}. */
+  /** Returns the known name with these bytes, or {@link #UNKNOWN}. */
   String find(byte[] bytes, int offset, int length) {
     return names[slotOf(bytes, offset, length)];
   }
 
-  /** The slot of the name, or the empty one where it would go. */
+  /** Returns the slot of the name, or the empty one where it would go. */
   private int slotOf(byte[] bytes, int offset, int length) {
     int hash = length;
     for (int i = offset; i < offset + length; i++) {

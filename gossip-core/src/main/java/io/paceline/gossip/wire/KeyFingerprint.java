@@ -13,17 +13,20 @@ public final class KeyFingerprint {
 
   private KeyFingerprint() {}
 
-  /** The first 12 digits of the SHA-256 of the key's base64 text. */
+  /** Returns the first 12 digits of the SHA-256 of the key's base64 text. */
   public static String of(Bytes key) {
     return ofBase64(Base64.getEncoder().encodeToString(key.toByteArray()));
   }
 
-  /** The same for a key as a peer has reported it; the text need not be valid. */
+  /**
+   * Returns the fingerprint of a key in base64, as a peer has reported it. The text need not be
+   * valid.
+   */
   public static String ofBase64(String key) {
     return sha256(key).substring(0, DIGITS);
   }
 
-  /** Differs between two keyrings with different keys, or the same ones in another order. */
+  /** Returns the fingerprint of a keyring, which depends on both its keys and their order. */
   public static String of(Keyring ring) {
     return sha256(KeyringFile.format(ring));
   }

@@ -21,7 +21,7 @@ public final class Keyring {
   }
 
   /**
-   * A ring of these keys, the primary first; repeated ones count once.
+   * Creates a ring of these keys, the primary first; repeated ones count once.
    *
    * @throws IllegalArgumentException if there is none, there are too many or one has a bad length
    */
@@ -37,7 +37,7 @@ public final class Keyring {
     return new Keyring(List.copyOf(ring));
   }
 
-  /** All keys, the primary first. */
+  /** Returns all keys, the primary first. */
   public List<Bytes> keys() {
     return keys.stream().map(GossipKey::bytes).toList();
   }
@@ -94,7 +94,7 @@ public final class Keyring {
     }
   }
 
-  /** The keys as they are now, the primary first. */
+  /** Returns the keys as they are now, the primary first. */
   List<GossipKey> snapshot() {
     return keys;
   }
@@ -116,7 +116,7 @@ public final class Keyring {
     }
   }
 
-  /** How many keys there are; never the keys. */
+  /** Returns a text that shows the number of keys, but never the keys themselves. */
   @Override
   public String toString() {
     return "Keyring[" + keys.size() + " keys]";

@@ -61,7 +61,7 @@ public final class KeyringFile {
     return keys;
   }
 
-  /** The key of this number, counted from 1. */
+  /** Decodes a key. The number is its position in the file, counted from 1. */
   private static Bytes decode(int number, String base64) {
     byte[] key;
     try {
@@ -88,7 +88,9 @@ public final class KeyringFile {
     return value.toString();
   }
 
-  /** The escapes that writers use for characters of base64: {@code \/} and {@code =}. */
+  /**
+   * Reads an escape that JSON writers use in base64 text: an escaped slash, or a Unicode escape.
+   */
   private char escape() {
     at++;
     if (next() == '/') {
@@ -114,7 +116,7 @@ public final class KeyringFile {
     at++;
   }
 
-  /** The next character after white space, 0 at the end. */
+  /** Returns the next character after white space, 0 at the end. */
   private char peek() {
     while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
       at++;

@@ -32,7 +32,7 @@ final class Label {
     return new Label(text);
   }
 
-  /** What a sealed block authenticates. */
+  /** Returns what a sealed block authenticates. */
   byte[] associated() {
     return text;
   }

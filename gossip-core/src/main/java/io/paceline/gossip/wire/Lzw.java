@@ -13,7 +13,7 @@ final class Lzw {
   /** Forget all strings and start again with 9 bits. */
   static final int CLEAR = 256;
 
-  /** The end. */
+  /** The code that marks the end of the data. */
   static final int END = 257;
 
   static final int WIDTH_MIN = 9;
@@ -35,7 +35,10 @@ final class Lzw {
      */
     private int[] table = {};
 
-    /** Only so much of the table is used and cleared: the whole is 64 kB, and a ping needs 1 kB. */
+    /**
+     * The base-2 logarithm of the number of slots that are used and cleared. The whole table is 64
+     * kB, and a ping needs 1 kB.
+     */
     private int tableBits;
 
     private int counter;
@@ -66,7 +69,10 @@ final class Lzw {
       return compressed;
     }
 
-    /** Each byte adds at most one string, and the table stays at most a quarter full. */
+    /**
+     * Sizes the table for an input of this length. Each byte adds at most one string, and the table
+     * stays at most a quarter full.
+     */
     private void sizeTable(int length) {
       tableBits = 2 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(length, COUNTER_MAX));
       if (table.length < 1 << tableBits) {
@@ -93,7 +99,10 @@ final class Lzw {
       count();
     }
 
-    /** The slot of the string that extends the code's by a byte, or the empty one where it goes. */
+    /**
+     * Returns the slot of the string that extends the code's by a byte, or the empty one where it
+     * goes.
+     */
     private int find(int code, int next) {
       int key = (code << 8) | next;
       int slot = (key * 0x9E3779B1) >>> (Integer.SIZE - tableBits);
@@ -116,7 +125,7 @@ final class Lzw {
       return true;
     }
 
-    /** The command itself still goes out in the old width. */
+    /** Writes the clear code, still in the old code width, and resets the table. */
     private void clear() {
       put(CLEAR);
       width = WIDTH_MIN;
@@ -150,7 +159,7 @@ final class Lzw {
    * refers to the string being built works because bytes are copied from low to high.
    */
   static final class Decoder {
-    /** Where the strings by their code lie in the output. */
+    /** The position of each code's string in the output. */
     private final int[] starts = new int[CODES];
 
     private final int[] lengths = new int[CODES];
@@ -176,7 +185,9 @@ final class Lzw {
     private int size;
     private int limit;
 
-    /** How much was produced since the last {@link #forget}, also by a decoding that failed. */
+    /**
+     * Returns how much was produced since the last {@link #forget}, also by a decoding that failed.
+     */
     int produced() {
       return size;
     }

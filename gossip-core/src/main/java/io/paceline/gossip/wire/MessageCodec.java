@@ -47,7 +47,8 @@ public final class MessageCodec {
   private MessageCodec() {}
 
   /**
-   * Exactly the bytes that a message takes in a datagram, type byte included, before any wrapper.
+   * Returns exactly the bytes that a message takes in a datagram, type byte included, before any
+   * wrapper.
    *
    * @throws IllegalArgumentException for messages that only streams carry
    */
@@ -316,7 +317,7 @@ public final class MessageCodec {
     return new Suspect(incarnation, MemberNames.required(node), MemberNames.required(from), crash);
   }
 
-  /** A dead message has the same form as a suspect message. */
+  /** Reads a dead message, which has the same form as a suspect message. */
   private static Dead readDead(MsgpackReader in) throws WireFormatException {
     Suspect suspectOrDead = readSuspect(in);
     return new Dead(suspectOrDead.incarnation(), suspectOrDead.node(), suspectOrDead.from());

@@ -33,17 +33,19 @@ public final class MsgpackReader {
     this.end = offset + length;
   }
 
-  /** Bytes that are left. */
+  /** Returns the number of unread bytes. */
   public int remaining() {
     return end - at;
   }
 
-  /** The index in the array of the next byte. */
+  /** Returns the index in the array of the next byte. */
   int position() {
     return at;
   }
 
-  /** After a truncated read: the minimum number of additional bytes needed to make progress. */
+  /**
+   * Returns the minimum number of additional bytes needed to make progress after a truncated read.
+   */
   long missingBytes() {
     return missingBytes;
   }
@@ -73,7 +75,7 @@ public final class MsgpackReader {
     return nil;
   }
 
-  /** An unsigned integer of 64 bits: those above {@link Long#MAX_VALUE} come out negative. */
+  /** Reads an unsigned integer of 64 bits: those above {@link Long#MAX_VALUE} come out negative. */
   public long uint64() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -89,7 +91,7 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** An unsigned integer of 32 bits. */
+  /** Reads an unsigned integer of 32 bits. */
   public long uint32() throws WireFormatException {
     return uint(UINT32_MAX);
   }
@@ -102,7 +104,7 @@ public final class MsgpackReader {
     return (int) uint(0xff);
   }
 
-  /** An unsigned integer up to the given one. */
+  /** Reads an unsigned integer that is at most {@code max}. */
   public long uint(long max) throws WireFormatException {
     long value = uint64();
     if (value < 0 || value > max) {
@@ -135,7 +137,7 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** A bool; 0 and 1 are accepted too. */
+  /** Reads a bool; 0 and 1 are accepted too. */
   public boolean bool() throws WireFormatException {
     int first = rawByte();
     return switch (first) {
@@ -145,7 +147,7 @@ public final class MsgpackReader {
     };
   }
 
-  /** A float of 64 or 32 bits, or an integer. */
+  /** Reads a float of 64 or 32 bits, or an integer. */
   public double float64() throws WireFormatException {
     int first = rawByte();
     return switch (first) {
@@ -158,13 +160,13 @@ public final class MsgpackReader {
     };
   }
 
-  /** A raw, string or binary value as text; malformed UTF-8 becomes U+FFFD. */
+  /** Reads a raw, string or binary value as text; malformed UTF-8 becomes U+FFFD. */
   public String string() throws WireFormatException {
     int length = rawLength();
     return new String(in, require(length), length, StandardCharsets.UTF_8);
   }
 
-  /** A raw, string or binary value; nil is the same as an empty one. */
+  /** Reads a raw, string or binary value; nil is the same as an empty one. */
   public Bytes bytes() throws WireFormatException {
     return rawBytes(rawLength());
   }
@@ -178,18 +180,20 @@ public final class MsgpackReader {
     return length;
   }
 
-  /** The array that is read. */
+  /** Returns the array that is read. */
   byte[] array() {
     return in;
   }
 
-  /** The key of a map entry, without an allocation; {@link FieldNames#UNKNOWN} if not known. */
+  /**
+   * Reads the key of a map entry, without an allocation; {@link FieldNames#UNKNOWN} if not known.
+   */
   public String fieldName(FieldNames names) throws WireFormatException {
     int length = rawLength();
     return names.find(in, require(length), length);
   }
 
-  /** The number of map entries; at least two bytes remain for each. */
+  /** Reads the number of map entries; at least two bytes remain for each. */
   public int mapHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -198,12 +202,12 @@ public final class MsgpackReader {
     return count(mapSize(first), 2);
   }
 
-  /** The number of map entries; more than {@code max} are rejected. */
+  /** Reads the number of map entries; more than {@code max} are rejected. */
   int mapHeader(int max) throws WireFormatException {
     return bounded(mapHeader(), max);
   }
 
-  /** The number of array values; more than {@code max} are rejected. */
+  /** Reads the number of array values; more than {@code max} are rejected. */
   int arrayHeader(int max) throws WireFormatException {
     return bounded(arrayHeader(), max);
   }
@@ -215,7 +219,7 @@ public final class MsgpackReader {
     return count;
   }
 
-  /** The number of array values; at least one byte remains for each. */
+  /** Reads the number of array values; at least one byte remains for each. */
   public int arrayHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -269,7 +273,7 @@ public final class MsgpackReader {
     }
   }
 
-  /** Bytes behind the first one of a number, bool or nil. */
+  /** Returns how many bytes follow the first byte of a number, bool or nil. */
   private int scalarBytes(int first) throws WireFormatException {
     if (first <= POSITIVE_FIXINT_MAX || first >= NEGATIVE_FIXINT_MIN) {
       return 0;
@@ -360,7 +364,7 @@ public final class MsgpackReader {
     };
   }
 
-  /** The next bytes as one number; not msgpack by themselves. */
+  /** Reads the next bytes as a plain big-endian number, not as a msgpack value. */
   long bigEndian(int bytes) throws WireFormatException {
     int start = require(bytes);
     long value = 0;

@@ -14,13 +14,15 @@ final class MsgpackScanner {
   /** The input length needed before the current value is worth scanning again. */
   private long wantedEnd;
 
-  /** Waits for that many values more, the first of which starts at the index. */
+  /**
+   * Starts waiting for the given number of further values, the first of which starts at the index.
+   */
   void await(long values, int index) {
     awaited = values;
     at = index;
   }
 
-  /** Where the values end, once all are passed. */
+  /** Returns the index at which the values end, once all are complete. */
   int position() {
     return at;
   }

@@ -33,12 +33,12 @@ public final class MsgpackWriter {
     this.counting = counting;
   }
 
-  /** A writer that keeps nothing, to learn the size that an encoding would have. */
+  /** Creates a writer that keeps nothing, to learn the size that an encoding would have. */
   static MsgpackWriter counting() {
     return new MsgpackWriter(new byte[0], true);
   }
 
-  /** Bytes written so far. */
+  /** Returns the number of bytes written so far. */
   public int size() {
     return size;
   }
@@ -51,7 +51,9 @@ public final class MsgpackWriter {
     return Bytes.wrap(toByteArray());
   }
 
-  /** The array that holds the bytes written so far; it is replaced when the writer grows. */
+  /**
+   * Returns the array that holds the bytes written so far; it is replaced when the writer grows.
+   */
   byte[] array() {
     return out;
   }
@@ -61,7 +63,7 @@ public final class MsgpackWriter {
     size = 0;
   }
 
-  /** A plain byte, which is not msgpack: a type or version byte in front of a value. */
+  /** Writes a plain byte, which is not msgpack: a type or version byte in front of a value. */
   public MsgpackWriter rawByte(int value) {
     int start = grow(1);
     if (!counting) {
@@ -70,7 +72,7 @@ public final class MsgpackWriter {
     return this;
   }
 
-  /** Plain bytes, which are not msgpack: a body behind a header. */
+  /** Writes plain bytes, which are not msgpack: a body behind a header. */
   public MsgpackWriter rawBytes(Bytes value) {
     int start = grow(value.size());
     if (!counting) {
@@ -95,7 +97,7 @@ public final class MsgpackWriter {
     return rawByte(value ? TRUE : FALSE);
   }
 
-  /** All 64 bits as an unsigned number. */
+  /** Writes all 64 bits as an unsigned number. */
   public MsgpackWriter uint64(long value) {
     if (value >= 0 && value <= POSITIVE_FIXINT_MAX) {
       return rawByte((int) value);
@@ -104,7 +106,7 @@ public final class MsgpackWriter {
     return rawByte(UINT8 + widthLog2).bigEndian(value, 1 << widthLog2);
   }
 
-  /** A signed number; one that is not negative has the same form as an unsigned one. */
+  /** Writes a signed number; one that is not negative has the same form as an unsigned one. */
   public MsgpackWriter int64(long value) {
     if (value >= 0) {
       return uint64(value);
@@ -121,7 +123,7 @@ public final class MsgpackWriter {
     return rawByte(FLOAT64).bigEndian(Double.doubleToRawLongBits(value), 8);
   }
 
-  /** Text as a raw value in UTF-8. */
+  /** Writes text as a raw value in UTF-8. */
   public MsgpackWriter string(String value) {
     int length = Utf8.length(value);
     rawHeader(length);
@@ -132,27 +134,27 @@ public final class MsgpackWriter {
     return this;
   }
 
-  /** A raw value. */
+  /** Writes a raw value. */
   public MsgpackWriter bytes(Bytes value) {
     return rawHeader(value.size()).rawBytes(value);
   }
 
-  /** A raw value, or nil for an empty one. */
+  /** Writes a raw value, or nil for an empty one. */
   MsgpackWriter bytesOrNil(Bytes value) {
     return value.isEmpty() ? nil() : bytes(value);
   }
 
-  /** A raw value. */
+  /** Writes a raw value. */
   public MsgpackWriter bytes(byte[] value) {
     return rawHeader(value.length).rawBytes(value, 0, value.length);
   }
 
-  /** The head of a map; as many keys and values must follow. */
+  /** Writes the head of a map; as many keys and values must follow. */
   public MsgpackWriter mapHeader(int entries) {
     return entries <= FIXCOUNT_MAX ? rawByte(FIXMAP | entries) : wideHeader(MAP16, entries);
   }
 
-  /** The head of an array; as many values must follow. */
+  /** Writes the head of an array; as many values must follow. */
   public MsgpackWriter arrayHeader(int values) {
     return values <= FIXCOUNT_MAX ? rawByte(FIXARRAY | values) : wideHeader(ARRAY16, values);
   }
@@ -161,14 +163,17 @@ public final class MsgpackWriter {
     return length <= FIXRAW_LENGTH_MAX ? rawByte(FIXRAW | length) : wideHeader(RAW16, length);
   }
 
-  /** The form with 16 bits of length or, one above it, with 32. */
+  /**
+   * Writes a header with a 16-bit length, or with the next format byte and a 32-bit length if
+   * necessary.
+   */
   private MsgpackWriter wideHeader(int form16, int length) {
     return length <= 0xffff
         ? rawByte(form16).bigEndian(length, 2)
         : rawByte(form16 + 1).bigEndian(length, 4);
   }
 
-  /** 0, 1, 2, 3 for values that need 1, 2, 4, 8 bytes. */
+  /** Returns 0, 1, 2 or 3 for a value that needs 1, 2, 4 or 8 bytes. */
   private static int widthLog2(long value) {
     if ((value & ~0xffL) == 0) {
       return 0;
@@ -179,7 +184,7 @@ public final class MsgpackWriter {
     return (value & ~0xffff_ffffL) == 0 ? 2 : 3;
   }
 
-  /** The lowest bytes of the value, the highest of them first; not msgpack by themselves. */
+  /** Writes the low bytes of the value in big-endian order, not as a msgpack value. */
   MsgpackWriter bigEndian(long value, int bytes) {
     int start = grow(bytes);
     if (!counting) {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams to messages and back. From the inside out: messages, compound, compression, checksum,
+ * Encodes and decodes datagrams. From the inside out: messages, compound, compression, checksum,
  * encryption, label. It holds scratch memory, so it belongs to one thread.
  *
  * <pre>[label] [sealed block of] [0c crc] [09 compressed] [07 compound of] messages</pre>
@@ -36,14 +36,17 @@ public final class PacketCodec {
     this.sealedBlock = sealedBlock;
   }
 
-  /** Bytes that label and encryption add to every datagram. A checksum adds five more. */
+  /**
+   * Returns the number of bytes that label and encryption add to every datagram. A checksum adds
+   * five more.
+   */
   public int overheadBytes() {
     int sealing = options.sealingKeys() == null ? 0 : SealedBlock.OVERHEAD_BYTES;
     return label.headerBytes() + sealing;
   }
 
   /**
-   * One datagram of these messages, in order.
+   * Encodes one datagram of these messages, in order.
    *
    * @param parts one or more; several go as a compound
    * @param checksum whether to add a CRC, which only some receivers understand
@@ -60,7 +63,7 @@ public final class PacketCodec {
     return seal(checksum(compress(plain), checksum));
   }
 
-  /** The compressed form where it is allowed and smaller. */
+  /** Returns the compressed form where it is allowed and smaller. */
   private MsgpackWriter compress(MsgpackWriter message) {
     if (!options.compress()) {
       return message;
@@ -97,15 +100,15 @@ public final class PacketCodec {
     return packet;
   }
 
-  /** Reads a whole array; see the other form. */
+  /** Decodes a datagram that fills the whole array. */
   public List<Message> decode(byte[] packet, Consumer<WireFormatException> problems)
       throws WireFormatException {
     return decode(packet, 0, packet.length, problems);
   }
 
   /**
-   * The messages of a received datagram, in order, as far as they can be read. The array is only
-   * read, and nothing of the result refers to it.
+   * Decodes the messages of a received datagram, in order, as far as they can be read. The array is
+   * only read, and nothing of the result refers to it.
    *
    * @param problems receives the error of each skipped part
    * @throws WireFormatException if no part of the datagram can be read
@@ -179,7 +182,7 @@ public final class PacketCodec {
       this.problems = problems;
     }
 
-    /** All messages of the datagram; throws if errors leave none. */
+    /** Returns all messages of the datagram; throws if errors leave none. */
     List<Message> read(byte[] in, int offset, int length) throws WireFormatException {
       try {
         read(in, offset, length, 0);

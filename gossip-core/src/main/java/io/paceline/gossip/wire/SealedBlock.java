@@ -55,7 +55,7 @@ final class SealedBlock {
     return made;
   }
 
-  /** Bytes that {@link #seal} makes of that many. */
+  /** Returns the size of the block that {@link #seal} produces from plain text of this size. */
   int sealedBytes(int plainBytes) {
     return OVERHEAD_BYTES + plainBytes + paddingBytes(plainBytes);
   }
@@ -83,7 +83,7 @@ final class SealedBlock {
     }
   }
 
-  /** The plain text of a block; the first key that authenticates it is used. */
+  /** Returns the plain text of a block; the first key that authenticates it is used. */
   byte[] open(byte[] in, int offset, int length, List<GossipKey> keys, byte[] associated)
       throws WireFormatException {
     if (length < OVERHEAD_BYTES) {
@@ -109,7 +109,7 @@ final class SealedBlock {
     throw undecryptable("none of " + keys.size() + " keys decrypts the message");
   }
 
-  /** The plain text, or null if the key does not fit. */
+  /** Returns the plain text, or null if the key does not fit. */
   private byte @Nullable [] decrypt(
       byte[] in, int offset, int length, GossipKey key, GCMParameterSpec nonce, byte[] associated) {
     try {
@@ -124,7 +124,7 @@ final class SealedBlock {
     }
   }
 
-  /** Each byte of the padding is its length, 1 to 16. */
+  /** Validates and removes the padding. Each byte of the padding is its length, 1 to 16. */
   private static byte[] withoutPadding(byte[] plain) throws WireFormatException {
     int padding = plain.length == 0 ? 0 : plain[plain.length - 1];
     boolean valid = plain.length % PADDING_BLOCK == 0 && padding >= 1 && padding <= PADDING_BLOCK;

@@ -31,25 +31,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of the Serf layer and the payloads inside them, to bytes and back; the type byte in
- * front is part of the bytes. Maps keep the order that they have on the wire. Keys are written in
- * order. Stateless.
+ * Encodes and decodes the messages of the Serf layer and their payloads, including the leading type
+ * byte. Maps keep the order that they have on the wire. Keys are written in order. Stateless.
  */
 public final class SerfCodec {
 
-  /** In front of the tags in a member's meta. */
+  /** The byte that precedes the tags in a member's meta. */
   private static final int TAGS = 0xff;
 
-  /** In front of the coordinate in an ack's payload. */
+  /** The byte that precedes the coordinate in an ack's payload. */
   private static final int COORDINATE = 1;
 
-  /** In front of the payloads of answers to the conflict query, key queries and their answers. */
+  /** The type bytes of conflict responses, key requests and key responses. */
   static final int CONFLICT_RESPONSE = 6;
 
   static final int KEY_REQUEST = 7;
   static final int KEY_RESPONSE = 8;
 
-  /** In front of the filters of a query. */
+  /** The type bytes of the filters of a query. */
   private static final int FILTER_NODES = 0;
 
   private static final int FILTER_TAG = 1;
@@ -124,7 +123,7 @@ public final class SerfCodec {
     return out.toBytes();
   }
 
-  /** The size that {@link #encode} would come to. */
+  /** Returns the number of bytes that {@link #encode} would produce. */
   public static int encodedBytes(SerfMessage message) {
     MsgpackWriter counter = MsgpackWriter.counting();
     write(counter, message);
@@ -220,7 +219,7 @@ public final class SerfCodec {
     return new LeaveIntent(lTime, MemberNames.required(node), prune);
   }
 
-  /** A join intent has the form of a leave intent without pruning. */
+  /** Reads a join intent, which has the form of a leave intent without pruning. */
   private static JoinIntent readJoin(MsgpackReader in) throws WireFormatException {
     LeaveIntent intent = readLeave(in);
     return new JoinIntent(intent.lTime(), intent.node());
@@ -322,7 +321,10 @@ public final class SerfCodec {
         payload);
   }
 
-  /** A filter without even a type byte would crash the Go peers that the query is passed on to. */
+  /**
+   * Reads the filters of a query. An empty filter is rejected, because it would crash the Go peers
+   * that the query is forwarded to.
+   */
   private static List<Bytes> readFilters(MsgpackReader in) throws WireFormatException {
     int count = in.arrayHeader(WireLimits.QUERY_FILTERS);
     List<Bytes> filters = new ArrayList<>(count);
@@ -498,8 +500,8 @@ public final class SerfCodec {
   }
 
   /**
-   * A name, or null if it is invalid. A Go peer may know such a member, and the rest of its state
-   * is still useful.
+   * Reads a name, or null if it is invalid. A Go peer may know such a member, and the rest of its
+   * state is still useful.
    */
   private static @Nullable String readName(MsgpackReader in) throws WireFormatException {
     try {
@@ -700,7 +702,7 @@ public final class SerfCodec {
    * 06 | {Addr, DelegateCur, … Tags}      06 | nil
    */
 
-  /** An answer to the conflict query; empty if the member in question is not known. */
+  /** Encodes an answer to the conflict query; empty if the member in question is not known. */
   public static Bytes encodeConflictResponse(Optional<ConflictResponse> response) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(CONFLICT_RESPONSE);
@@ -771,7 +773,7 @@ public final class SerfCodec {
    * ff | {text: text}
    */
 
-  /** A member's tags as its meta. */
+  /** Encodes a member's tags as its meta. */
   public static Bytes encodeTags(Map<String, String> tags) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(TAGS);
@@ -779,13 +781,16 @@ public final class SerfCodec {
     return out.toBytes();
   }
 
-  /** The tags as a plain map. */
+  /** Writes the tags as a plain map. */
   private static void writeTags(MsgpackWriter out, Map<String, String> tags) {
     out.mapHeader(tags.size());
     tags.forEach((name, value) -> out.string(name).string(value));
   }
 
-  /** A member's meta as its tags; one that is not in the form of tags is the text of its role. */
+  /**
+   * Decodes a member's meta as its tags; one that is not in the form of tags is the text of its
+   * role.
+   */
   public static Map<String, String> decodeTags(Bytes meta) throws WireFormatException {
     if (meta.isEmpty() || meta.at(0) != TAGS) {
       return OrderedMap.copyOf(Map.of(ROLE, meta.utf8()));
@@ -812,7 +817,7 @@ public final class SerfCodec {
    * 01 | {Adjustment, Error, Height, Vec: [8 numbers]}
    */
 
-  /** The payload of an ack. */
+  /** Encodes the payload of an ack. */
   public static Bytes encodeCoordinate(Coordinate coordinate) {
     MsgpackWriter out = new MsgpackWriter(160);
     out.rawByte(COORDINATE).mapHeader(4);

@@ -16,7 +16,10 @@ final class SharedFields {
 
   private SharedFields() {}
 
-  /** 4 or 16 bytes of an address; null if there are none. A mapped IPv4 address is unfolded. */
+  /**
+   * Reads an IP address of 4 or 16 bytes, or returns null if the value is empty. An IPv4-mapped
+   * address is converted to IPv4.
+   */
   static @Nullable InetAddress ip(MsgpackReader in) throws WireFormatException {
     int length = in.skipBytes();
     if (length == 0) {
@@ -33,7 +36,7 @@ final class SharedFields {
     }
   }
 
-  /** A required address. */
+  /** Returns a required address. */
   static PeerAddress address(@Nullable InetAddress ip, int port) throws WireFormatException {
     if (ip == null) {
       throw invalid("no address");
@@ -41,7 +44,7 @@ final class SharedFields {
     return new PeerAddress(ip, port);
   }
 
-  /** A reply address; null unless both IP address and port are present. */
+  /** Returns a reply address; null unless both IP address and port are present. */
   static @Nullable PeerAddress source(@Nullable InetAddress ip, int port) {
     return ip == null || port == 0 ? null : new PeerAddress(ip, port);
   }
@@ -54,7 +57,10 @@ final class SharedFields {
     return meta;
   }
 
-  /** Six bytes; none at all come from peers without a delegate and are known as "unknown". */
+  /**
+   * Reads a version vector of six bytes. A peer without a delegate sends an empty one, which is
+   * read as unknown.
+   */
   static Versions versions(MsgpackReader in) throws WireFormatException {
     int length = in.skipBytes();
     if (length == 0) {
@@ -87,7 +93,7 @@ final class SharedFields {
     out.string(key).bytes(address.ip().getAddress());
   }
 
-  /** How many of the three source fields {@link #writeSource} will write. */
+  /** Returns how many of the three source fields {@link #writeSource} will write. */
   static int sourceFields(String node, @Nullable PeerAddress source) {
     return (node.isEmpty() ? 0 : 1)
         + (source == null ? 0 : 1)

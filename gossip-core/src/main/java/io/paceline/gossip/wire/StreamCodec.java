@@ -96,7 +96,7 @@ public final class StreamCodec {
     }
   }
 
-  /** What the block authenticates: the five bytes in front of it, then the label. */
+  /** Returns what the block authenticates: the five bytes in front of it, then the label. */
   private byte[] associated(byte[] stream, int header) {
     byte[] text = label.associated();
     byte[] associated = new byte[SEALED_HEADER_BYTES + text.length];
@@ -105,13 +105,13 @@ public final class StreamCodec {
     return associated;
   }
 
-  /** A decoder for one stream; bad entries of a push/pull are left out without notice. */
+  /** Creates a decoder for one stream; bad entries of a push/pull are left out without notice. */
   public StreamDecoder decoder(boolean fromOpener) {
     return decoder(fromOpener, problem -> {});
   }
 
   /**
-   * A decoder for one stream.
+   * Creates a decoder for one stream.
    *
    * @param fromOpener whether the peer opened it, and so puts its label in front
    * @param problems receives the error of each skipped push/pull entry
@@ -120,7 +120,7 @@ public final class StreamCodec {
     return new StreamDecoder(this, fromOpener ? label : Label.of(""), problems);
   }
 
-  /** Checks the first byte behind the label; whether a sealed block follows. */
+  /** Checks the first byte after the label, and returns whether a sealed block follows. */
   boolean isSealed(int first) throws WireFormatException {
     boolean sealed = first == SEALED_TYPE;
     if (sealed && options.keyring() == null) {
@@ -134,7 +134,7 @@ public final class StreamCodec {
     return sealed;
   }
 
-  /** What is inside a sealed block whose header is at the index, and which is complete. */
+  /** Decrypts the complete sealed block whose header is at the given index. */
   byte[] open(byte[] in, int header, int length) throws WireFormatException {
     @Nullable Keyring keyring = options.keyring();
     if (keyring == null) {
@@ -144,7 +144,10 @@ public final class StreamCodec {
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));
   }
 
-  /** A reader at the type byte of the message, behind the compressed envelope if there is one. */
+  /**
+   * Returns a reader at the type byte of the message, behind the compressed envelope if there is
+   * one.
+   */
   MsgpackReader decompressed(byte[] in, int offset, int length, int limit)
       throws WireFormatException {
     if (length == 0) {

@@ -17,7 +17,7 @@ public final class StreamDecoder {
   private static final int FRAMING_BYTES =
       2 + WireLimits.LABEL_BYTES + StreamCodec.SEALED_HEADER_BYTES;
 
-  /** The objects of a member in a push/pull. */
+  /** The heap size of one member of a push/pull. */
   private static final int NODE_HEAP_BYTES = 150;
 
   private final StreamCodec codec;
@@ -74,18 +74,18 @@ public final class StreamDecoder {
     }
   }
 
-  /** Bytes of memory that are held, for tests of that bound. */
+  /** Returns the capacity of the buffer, so that tests can verify its bound. */
   int bufferCapacity() {
     return buffer.length;
   }
 
-  /** Bytes of memory that will be held once that many bytes more are taken. */
+  /** Returns how much memory the decoder will hold after receiving this many more bytes. */
   public long memoryFor(int more) {
     long needed = (long) size + more;
     return needed <= buffer.length ? buffer.length : Math.max(needed, 2L * buffer.length);
   }
 
-  /** About what the message takes in memory; 0 until it is read. */
+  /** Returns the approximate heap size of the message, or 0 until it has been read. */
   public int heapBytes() {
     return heapBytes;
   }
@@ -162,7 +162,7 @@ public final class StreamDecoder {
     return StreamMessageCodec.read(body, problems);
   }
 
-  /** The members that a message announces. The reader stays where it is. */
+  /** Returns the members that a message announces. The reader stays where it is. */
   private static int nodes(MsgpackReader body) throws WireFormatException {
     int start = body.position();
     int nodes =
@@ -199,7 +199,7 @@ public final class StreamDecoder {
     private Awaited awaited = Awaited.TYPE;
     private int tailBytes;
 
-    /** For a message whose type byte is at the index. */
+    /** Creates a scanner for a message whose type byte is at the index. */
     BodyScanner(int start) {
       this.start = start;
     }
@@ -210,7 +210,7 @@ public final class StreamDecoder {
       return awaited == Awaited.NOTHING;
     }
 
-    /** Takes one step; whether what was awaited is there. */
+    /** Scans the next part of the message, and returns whether it was complete. */
     private boolean pass(byte[] in, int end) throws WireFormatException {
       return switch (awaited) {
         case TYPE -> end > start && passType(in);

@@ -64,7 +64,7 @@ final class StreamMessageCodec {
     };
   }
 
-  /** The type of a message that may go by stream. */
+  /** Returns the type of a message that may go by stream. */
   static MessageType type(int code) throws WireFormatException {
     MessageType type = MessageCodec.type(code);
     return switch (type) {
@@ -74,7 +74,7 @@ final class StreamMessageCodec {
     };
   }
 
-  /** The length of a user message. */
+  /** Reads the length of a user message. */
   static int readUserHeader(MsgpackReader in) throws WireFormatException {
     int length = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {

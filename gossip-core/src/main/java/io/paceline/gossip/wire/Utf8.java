@@ -4,11 +4,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** What the JDK does not offer about UTF-8. */
+/** UTF-8 operations that the JDK lacks. */
 final class Utf8 {
   private Utf8() {}
 
-  /** Bytes that {@link String#getBytes} would yield; a lone surrogate counts as its "?". */
+  /**
+   * Returns the number of bytes that {@link String#getBytes} would yield; a lone surrogate counts
+   * as its "?".
+   */
   static int length(String text) {
     int bytes = text.length();
     for (int i = 0; i < text.length(); i++) {
@@ -39,8 +42,8 @@ final class Utf8 {
   }
 
   /**
-   * Writes the text; {@code length} is what {@link #length} said. Plain ASCII, by far the most
-   * common, is written without a detour.
+   * Writes the text, whose {@code length} must come from {@link #length}. Plain ASCII, by far the
+   * most common case, is written without an intermediate array.
    */
   static void encode(String text, int length, byte[] out, int offset) {
     if (length != text.length()) {

@@ -15,7 +15,7 @@ public final class WireFormatException extends Exception {
     this.reason = reason;
   }
 
-  /** The kind of fault, to count by. */
+  /** Returns the kind of fault, by which faults are counted. */
   public Reason reason() {
     return reason;
   }

@@ -48,7 +48,7 @@ public final class WireLimits {
   /** Arrays and maps inside each other. */
   public static final int MSGPACK_DEPTH = 16;
 
-  /** A label: its length is one byte. */
+  /** The size limit of a label, whose length must fit in one byte. */
   public static final int LABEL_BYTES = 255;
 
   /** A member's name, in UTF-8. */

@@ -23,7 +23,7 @@ public record WireOptions(
     Label unused = Label.of(label); // refuses one that is too long
   }
 
-  /** No label, no encryption, compression on, as the Go peers are by default. */
+  /** Returns the defaults of the Go peers: no label, no encryption, and compression on. */
   public static WireOptions plain() {
     return new WireOptions("", null, true, true, true);
   }
@@ -44,7 +44,7 @@ public record WireOptions(
     return new WireOptions(label, keyring, compress, incoming, outgoing);
   }
 
-  /** The keys to encrypt with, or null if nothing is to be encrypted. */
+  /** Returns the keys to encrypt with, or null if nothing is to be encrypted. */
   @Nullable Keyring sealingKeys() {
     return verifyOutgoing ? keyring : null;
   }

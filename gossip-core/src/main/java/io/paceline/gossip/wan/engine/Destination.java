@@ -35,9 +35,7 @@ final class Destination {
   private final WanState state;
   private final long addedNanos;
 
-  /**
-   * Whether the datacenter was reachable when it was added, which means that it appeared only then.
-   */
+  /** Whether the datacenter was first learned from a live route, as opposed to a withdrawn one. */
   private final boolean wasNew;
 
   /** When the datacenter was last reported to have left or to be unlinked. */
@@ -76,8 +74,8 @@ final class Destination {
   }
 
   /**
-   * Returns the datacenters that its join addresses lead to. If it has ended, addresses that never
-   * responded lead nowhere.
+   * Returns the datacenters that this datacenter's join addresses lead to. Once it has left or was
+   * unlinked, addresses that never responded are omitted.
    */
   List<String> joined() {
     return route.pool().joined().stream()
@@ -92,8 +90,8 @@ final class Destination {
   }
 
   /**
-   * Returns whether the unlink is recent. Only then does a lost route end the datacenter. A later
-   * loss is a fault, for the datacenters that are still linked to it.
+   * Returns whether the datacenter was unlinked recently. Only then is a lost route attributed to
+   * the unlink. A later loss is an outage for the datacenters that are still linked to it.
    */
   boolean isJustUnlinked() {
     return unlinkedNanos != null && state.since(unlinkedNanos) < 2 * WanLimits.TIMEOUT_NANOS;

@@ -259,7 +259,10 @@ final class Exports {
             .toList());
   }
 
-  /** Adds or removes these keys, as required. */
+  /**
+   * Adds each key to the directory or removes it, to match the catalog, and responds to the waiting
+   * subscribers.
+   */
   private void list(Topic directory, List<String> keys) {
     Map<String, Bytes> changes = new LinkedHashMap<>();
     for (String key : keys) {

@@ -43,7 +43,10 @@ final class ImportedCatalog {
     final Topic topic;
     final long openedNanos;
 
-    /** Whether the service has just been listed. Its first copy is then a change in transit. */
+    /**
+     * Whether the service has just appeared in the directory. Until its first copy arrives, it is
+     * then treated as still unlisted.
+     */
     final boolean isNew;
 
     /** The freshness of the local copy. */
@@ -308,8 +311,8 @@ final class ImportedCatalog {
   }
 
   /**
-   * Returns the freshness that follows from a copy's age. A change of route takes a round trip,
-   * which must not send clients to another datacenter.
+   * Returns the freshness that follows from a copy's age. A recent copy counts as current, so that
+   * the brief gap during a change of route does not make clients fail over.
    */
   private Freshness byAge(Topic topic) {
     long age = topic.ageNanos();

@@ -108,7 +108,7 @@ final class TopicContent {
     return changes;
   }
 
-  /** An empty value removes the key. */
+  /** Sets the value of a key. An empty value removes the key. */
   void put(String key, Bytes value) {
     Bytes before = value.isEmpty() ? values.remove(key) : values.put(key, value);
     if (before != null) {

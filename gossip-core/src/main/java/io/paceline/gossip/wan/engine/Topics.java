@@ -101,7 +101,10 @@ final class Topics {
     return budget.take(peer(link), SUBSCRIBER_HEAP_BYTES) && link.subscriptions.add(topic);
   }
 
-  /** The gateways of another datacenter count as one peer. */
+  /**
+   * Returns the name under which a link's peer is charged for memory. The gateways of another
+   * datacenter count as one peer.
+   */
   private String peer(Link link) {
     String datacenter = link.peer().datacenter();
     return datacenter.equals(state.pool.datacenter()) ? link.peer().name() : datacenter;

@@ -280,7 +280,10 @@ public final class WanEngine {
     }
   }
 
-  /** A message that is unknown, or does not fit the roles of the two sides, is ignored. */
+  /**
+   * Passes a message to the part that handles it. A message that is unknown, or does not fit the
+   * roles of the two sides, is ignored.
+   */
   private void dispatch(Link link, @Nullable WanMessage message) {
     if (message instanceof Refusal refusal) {
       links.onRefusal(link, refusal.reason());

@@ -8,7 +8,7 @@ public interface WanStream {
   void send(Bytes message);
 
   /**
-   * Returns whether the peer has presented a certificate with exactly this DNS name, in any case.
+   * Returns whether the peer has presented a certificate with exactly this DNS name, ignoring case.
    */
   default boolean isCertifiedAs(String name) {
     return false;

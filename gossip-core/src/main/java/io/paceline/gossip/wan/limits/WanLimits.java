@@ -2,14 +2,17 @@ package io.paceline.gossip.wan.limits;
 
 import io.paceline.memory.HeapShare;
 
-/** The fixed times of the links, and the limits on all that a peer can make grow. */
+/** The fixed timing of links, and the limits on everything that a peer can cause to grow. */
 public final class WanLimits {
   private static final long SECOND = 1_000_000_000L;
 
-  /** Two datacenters have the square of this in links. With three, they would exceed 1 kB/s. */
+  /**
+   * The number of elected gateways in a datacenter. The number of links between two datacenters is
+   * its square; with three gateways, their traffic would exceed 1 kB/s.
+   */
   public static final int GATEWAYS = 2;
 
-  /** Gateways in a list of a message; more than a pool elects. */
+  /** The limit on gateways listed in a message. It is more than a pool elects. */
   public static final int LISTED_GATEWAYS = 4;
 
   /** The resolution of timeouts and of the stale time. */
@@ -29,25 +32,27 @@ public final class WanLimits {
    */
   public static final long LINK_WAIT_NANOS = 2 * TIMEOUT_NANOS;
 
-  /** Every duration in a message, and the stale time. */
+  /** The upper limit for the stale time and for every duration in a message. */
   public static final long AGE_NANOS = 30 * 24 * 3600 * SECOND;
 
-  /** Remote datacenters; further routes are ignored. */
+  /** The limit on remote datacenters; further routes are ignored. */
   public static final int DATACENTERS = 64;
 
-  /** Gateways on a route. It also bounds the rounds in which a lost route is withdrawn. */
+  /**
+   * The limit on gateways on a route. It also bounds the rounds in which a lost route is withdrawn.
+   */
   public static final int HOPS = 6;
 
-  /** Join addresses of a pool. */
+  /** The limit on join addresses of a pool. */
   public static final int JOINS = 4 * DATACENTERS;
 
-  /** Links to other gateways. */
+  /** The limit on links to other gateways. */
   public static final int GATEWAY_LINKS = 8 * DATACENTERS;
 
-  /** Export patterns of a pool. */
+  /** The limit on export patterns of a pool. */
   public static final int EXPORTS = 4_096;
 
-  /** One instance with its node. A larger one is not exported. */
+  /** The size limit of one instance with its node. A larger one is not exported. */
   public static final int ENTRY_BYTES = 48 << 10;
 
   /** Memory for imported instances, topics and subscriptions. One peer gets at most half. */
