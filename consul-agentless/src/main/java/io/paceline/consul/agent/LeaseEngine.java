@@ -43,7 +43,10 @@ import org.slf4j.event.Level;
 final class LeaseEngine {
   private static final Logger log = LoggerFactory.getLogger(LeaseEngine.class);
 
-  /** An agent lets a lease expire after 15 s, so a frozen one is left before that. */
+  /**
+   * How long the agent holds a renewal before it responds. It is short, so that the engine fails
+   * over from a frozen agent before the lease expires after 15 s.
+   */
   private static final Duration HOLD = Duration.ofSeconds(5);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -55,14 +58,16 @@ final class LeaseEngine {
   private final Map<String, Lease> leases = new LinkedHashMap<>();
   private final List<Pending<Done>> awaitingSettled = new ArrayList<>();
 
-  /** Starts to probe the agents, as often as {@code maxStale} demands of a reader. */
+  /**
+   * Creates the engine, and starts probing the agents at an interval derived from {@code maxStale}.
+   */
   LeaseEngine(ServerGroup agents, Duration maxStale) {
     this.agents = agents;
     this.monitor = new ServerMonitor(agents, maxStale, this::onProbed);
     monitor.probe();
   }
 
-  /** Makes the agent have exactly these instances of this process. */
+  /** Sets the instances that this process should have at the agent. Any others are deregistered. */
   void update(List<ServiceInstance> instances) {
     Map<String, ServiceInstance> wanted = new HashMap<>();
     for (ServiceInstance instance : instances) {
@@ -187,8 +192,9 @@ final class LeaseEngine {
 
     /**
      * Deregisters the instance at its former agents, once the members know its new one. If the
-     * token may not ask for that, it does so at once. It does not wait for the former agents,
-     * because one that is frozen would delay the renewal.
+     * token is not allowed to wait for the members, the instance is deregistered immediately. This
+     * method does not wait for the former agents, because one that is frozen would delay the
+     * renewal.
      */
     private Pending<Done> move() {
       return awaitMembers(agent)

@@ -46,7 +46,7 @@ public final class RemoteAgents implements AutoCloseable {
    * Starts reading, without waiting for an agent. Nothing is registered before {@link #register}.
    *
    * @param local the services of this process
-   * @param address of the instances that have none; empty for that of the agent's node
+   * @param address the address for instances that have none; empty for that of the agent's node
    */
   public RemoteAgents(ConsulConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
@@ -91,7 +91,10 @@ public final class RemoteAgents implements AutoCloseable {
     }
   }
 
-  /** Many processes share the agent's node, so the IDs get this one's name as a suffix. */
+  /**
+   * Returns the instance as it is registered at the agent. Its ID and those of its checks get this
+   * process's name as a suffix, because many processes share the agent's node.
+   */
   private ServiceInstance atAgent(ServiceInstance instance) {
     String suffix = "@" + local.localName();
     List<CheckReport> checks =
@@ -125,7 +128,7 @@ public final class RemoteAgents implements AutoCloseable {
    * Drains the local services, and then removes them from the agent. The catalog still answers
    * afterwards.
    *
-   * @return completes within five seconds, and never fails
+   * @return a future that completes within five seconds, and never fails
    */
   public CompletableFuture<Void> leave() {
     if (!active) {
@@ -145,7 +148,10 @@ public final class RemoteAgents implements AutoCloseable {
     return engine == null ? Pending.done() : engine.settled();
   }
 
-  /** The result completes on a shared thread, with the fallback if the work fails or is late. */
+  /**
+   * Runs work on the driver's thread. The result completes on a shared thread, with the fallback if
+   * the work fails or is late.
+   */
   private <T> CompletableFuture<T> await(Duration limit, T fallback, Supplier<Pending<T>> work) {
     return SharedThreads.completeAfter(limit, agents.submit(work), fallback)
         .handleAsync(

@@ -32,7 +32,8 @@ final class BlockingWait {
   }
 
   /**
-   * Records a response. If it took longer than the last failed query, that was no proxy timeout.
+   * Records a response. If it took longer than the last failed query, that failure was not a proxy
+   * timeout.
    */
   void onResponse(long sentAt, long nowNanos) {
     if (nowNanos - sentAt > cutNanos) {

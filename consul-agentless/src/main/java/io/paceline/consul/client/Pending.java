@@ -77,7 +77,10 @@ public final class Pending<T> {
     return all;
   }
 
-  /** Uses a loop instead of nested chains, so that a long list cannot overflow the stack. */
+  /**
+   * Runs the step for the remaining items. It uses a loop instead of nested chains, so that a long
+   * list cannot overflow the stack.
+   */
   private static <A> void runRemaining(
       Iterator<A> items, Step<A, Pending<?>> step, Pending<Done> all) {
     while (all.isOpen() && items.hasNext()) {

@@ -10,8 +10,8 @@ public enum ServerKind {
 
   /**
    * Paceline's agents. Each has a catalog of its own, and each read has its own index. An agent
-   * says whether its response is current, and fails a read instead of denying what it does not
-   * know.
+   * says whether its response is current, and fails a read instead of reporting an unknown service
+   * as absent.
    */
   AGENT("the agent", "agent", "the agent's catalog is not current", "the agent denies the read");
 

@@ -37,13 +37,16 @@ public final class HealthResponse {
 
   private HealthResponse() {}
 
-  /** Parses the response of a Consul server, where the meta has what Paceline adds. */
+  /**
+   * Parses the response of a Consul server, which has Paceline's extra properties in the service
+   * metadata.
+   */
   public static List<ServiceEntry> parse(String body) throws ConsulException {
     return parse(body, HealthResponse::addIfValid);
   }
 
   /**
-   * Parses the response of an agent, where what Paceline adds has fields of its own.
+   * Parses the response of an agent, which has Paceline's extra properties in separate fields.
    *
    * @param onDoubt gets each service that an entry without a node marks as not current
    */

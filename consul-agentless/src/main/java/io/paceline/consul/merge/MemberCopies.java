@@ -34,7 +34,10 @@ import java.util.function.Predicate;
  * instances a service may have. Thread-safe.
  */
 final class MemberCopies {
-  /** An emptied result is unknown, not absent: Consul might have failed over if it had known. */
+  /**
+   * The freshness of a prepared query whose instances gossip has all removed. The result is
+   * unknown, not absent, because Consul might have failed over had it known that they were gone.
+   */
   private static final Freshness ALL_ENDED =
       Cause.NOT_WRITTEN.unknown(
           "the prepared query has selected only instances that gossip contradicts");
@@ -248,8 +251,8 @@ final class MemberCopies {
   }
 
   /**
-   * Returns how sure it is that no member has an instance which Consul lacks. A member that has not
-   * found its cluster relies on Consul alone, because that state may never end.
+   * Returns the freshness of the conclusion that no member has an instance which Consul lacks. A
+   * member that has not found its cluster relies on Consul alone, because that state may never end.
    */
   static Freshness freshnessOfDenial(Freshness originals) {
     return originals.isStale() || Cause.LOADING.explains(originals) ? originals : Freshness.CURRENT;
@@ -283,7 +286,10 @@ final class MemberCopies {
         && history.hasLeft(identityOf(copy).member().orElse(""), copy.address());
   }
 
-  /** A member that is cut off knows that long before it has declared each of its peers dead. */
+  /**
+   * Returns whether a copy's owner has failed, or the local member is cut off from it. A member
+   * detects that it is cut off long before it has declared each of its peers dead.
+   */
   private boolean hasUnreachableOwner(ServiceEntry copy) {
     boolean cutOff = Cause.UNAVAILABLE.explains(gossip.freshness());
     return isMember(

@@ -29,7 +29,10 @@ record MergedSnapshot(
     Freshness sourceFreshness,
     String self)
     implements CatalogSnapshot {
-  /** Until Consul's node list is loaded, Consul may have a different node under a member's name. */
+  /**
+   * Returns the freshness of a node. Until Consul's node list is loaded, Consul may have a
+   * different node under a member's name.
+   */
   @Override
   public Freshness nodeFreshness(String name) {
     if (consul.node(name).isPresent()) {

@@ -127,8 +127,8 @@ public final class MergedSource implements CatalogSource {
   }
 
   /**
-   * The conditions are read in the order in which a response passes through them, so that a
-   * response on its way is never missed.
+   * Requests a service, and returns whether an answer is pending. The conditions are read in the
+   * order in which a response passes through them, so that a response on its way is never missed.
    */
   @Override
   public boolean request(String service) {

@@ -48,7 +48,10 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int TOKENS_MAX = 10_000;
   private static final int WAITING_MAX = 1_024;
 
-  /** Takes at most half of the connections, which the registration also uses. */
+  /**
+   * The number of threads. They use at most half of the connections, which the registration also
+   * needs.
+   */
   private static final int THREADS = 4;
 
   /** One kind of access to one named resource (Consul: {@code ACLAuthorizationRequest}). */

@@ -74,7 +74,10 @@ final class BlockingQuery {
    */
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /** An application retries its lease within 2 s, and a member dials its seed about every 5 s. */
+  /**
+   * How long an agent needs to get its data back after a restart. An application retries its lease
+   * within 2 s, and a member dials its seed about every 5 s.
+   */
   private static final long AGENT_REFILL_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ServerKind kind;
@@ -255,7 +258,11 @@ final class BlockingQuery {
     return true;
   }
 
-  /** In Consul's list of everything, the index reveals a loss. An agent has no such index. */
+  /**
+   * Returns whether a service has disappeared while requests were failing. With Consul, only an
+   * empty result counts, because the index reveals a loss in the list of all services. An agent has
+   * no such index.
+   */
   private boolean hasVanishedUnseen(List<ServiceEntry> found) {
     return isFailing()
         && entries != null
@@ -366,7 +373,7 @@ final class BlockingQuery {
     return isUnknownToAgent(failure) ? kind.notCurrent() : kind.noResponse();
   }
 
-  /** Returns whether this is the failure by which a working agent says that it does not know. */
+  /** Returns whether a failure only means that a working agent does not know the answer. */
   boolean isUnknownToAgent(@Nullable Kind failed) {
     return kind == ServerKind.AGENT && failed == Kind.SERVER_ERROR;
   }

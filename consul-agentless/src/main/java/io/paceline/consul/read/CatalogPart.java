@@ -24,7 +24,7 @@ interface CatalogPart {
   /** Returns the endpoint's path after {@code /v1}. */
   List<String> path();
 
-  /** Returns whether it has all services. */
+  /** Returns whether this part covers all services. */
   boolean isEverything();
 
   /** Sends the request and decodes its response. */

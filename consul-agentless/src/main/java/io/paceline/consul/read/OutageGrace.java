@@ -40,7 +40,10 @@ final class OutageGrace {
     leaderAtNanos = atNanos;
   }
 
-  /** Marks data that a server reports as current as stale, while Consul may still lack changes. */
+  /**
+   * Downgrades the freshness that a server reports from current to stale, while Consul may still
+   * lack changes.
+   */
   Freshness apply(Freshness reported, long nowNanos) {
     if (!hadLeader || !reported.isCurrent()) {
       return reported;

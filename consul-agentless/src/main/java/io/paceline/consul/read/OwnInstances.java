@@ -58,8 +58,8 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
   }
 
   /**
-   * Shows the own liveness check as passing. In Consul it is critical until the session exists, and
-   * after a false failure.
+   * Shows this process's liveness check as passing. In Consul it is critical until the session
+   * exists, and after a false failure.
    */
   private static CheckReport alive(CheckReport liveness) {
     return liveness.toBuilder().status(HealthStatus.PASSING).build();

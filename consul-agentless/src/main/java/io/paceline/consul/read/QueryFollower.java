@@ -125,7 +125,10 @@ final class QueryFollower {
     }
   }
 
-  /** Keeps the first retries spread out, because a server's restart breaks all queries at once. */
+  /**
+   * Returns whether half a probe interval has passed since the failure. This minimum keeps the
+   * first retries spread out, because a server's restart breaks all queries at once.
+   */
   private boolean hasWaitedForAProbe() {
     return now() - failedAt >= context.monitor().interval().toNanos() / 2;
   }

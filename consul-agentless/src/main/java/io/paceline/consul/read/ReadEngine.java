@@ -47,7 +47,10 @@ final class ReadEngine {
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
 
-  /** An agent fails the read of a service that it does not know, which may come back any time. */
+  /**
+   * The longest backoff for reads from an agent. It is short, because an agent fails the read of an
+   * unknown service, and that service may come back at any time.
+   */
   private static final Duration AGENT_BACKOFF_LONGEST = Duration.ofSeconds(1);
 
   private final ServerGroup servers;

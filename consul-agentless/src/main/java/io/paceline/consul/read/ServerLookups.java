@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 
-  /** Takes at most half of the connections, which registrations and probes also use. */
+  /**
+   * The limit on concurrent lookups. They use at most half of the connections, which registrations
+   * and probes also need.
+   */
   private static final int RUNNING_MAX = 4;
 
   private static final int QUEUED_MAX = 256;

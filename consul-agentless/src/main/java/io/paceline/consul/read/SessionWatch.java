@@ -313,7 +313,10 @@ final class SessionWatch {
     onListFailure(e);
   }
 
-  /** Consul reports filtering by ACLs only if the request has a token. */
+  /**
+   * Returns a GET request, with the anonymous token if this process has none. Consul reports
+   * filtering by ACLs only if the request has a token.
+   */
   private ConsulRequest get(Duration deadline, String... path) {
     ConsulRequest request = ConsulRequest.get(deadline, path);
     return hasToken() ? request : request.with(ConsulToken.ANONYMOUS);

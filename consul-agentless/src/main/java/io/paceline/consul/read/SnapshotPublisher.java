@@ -43,7 +43,10 @@ final class SnapshotPublisher {
   private final Map<String, Result> results = new HashMap<>();
   private final Map<String, Freshness> freshness = new HashMap<>();
 
-  /** For each service that the result for everything marks as not current, since when it does. */
+  /**
+   * The services that the query for everything marks as not current, each with the time when it was
+   * first marked.
+   */
   private Map<String, Long> doubtedSince = Map.of();
 
   /** For each node, how many times it occurs in the results. */

@@ -353,8 +353,8 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   /**
-   * Inspects the orphans again whose mark is gone. A restored backup undoes it without a new
-   * version.
+   * Schedules another inspection of the orphans that are no longer marked critical. Restoring a
+   * backup removes the mark without changing the node's version.
    */
   private Pending<Done> verifyMarks(Set<String> listed) {
     List<String> marked =

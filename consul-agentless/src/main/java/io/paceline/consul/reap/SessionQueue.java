@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class SessionQueue implements AutoCloseable {
   private static final List<String> ALL_SESSIONS = List.of("session", "list");
 
-  /** A process without a session notices a frozen server only when its watch times out. */
+  /**
+   * The longest wait of a blocking query. A process without a session notices a frozen server only
+   * when its watch times out.
+   */
   private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
   private final ServerGroup servers;

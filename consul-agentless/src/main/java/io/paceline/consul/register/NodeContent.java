@@ -323,7 +323,8 @@ final class NodeContent {
   }
 
   /**
-   * With {@code EnableTagOverride} the catalog's tags stay, unless this process changes its own.
+   * Returns the services with the catalog's tags where {@code EnableTagOverride} is set, unless
+   * this process has changed the tags itself.
    */
   private Pending<List<ServiceInstance>> withCatalogTags(List<ServiceInstance> services) {
     return services.stream().noneMatch(ServiceInstance::enableTagOverride)

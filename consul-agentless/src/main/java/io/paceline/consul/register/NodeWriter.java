@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes this process's node, with as few Raft entries as possible. Immutable. */
 final class NodeWriter {
-  /** Consul takes 128 operations; older servers 64. */
+  /** The limit on operations in one transaction. Consul accepts 128, but older servers only 64. */
   private static final int OPERATIONS_MAX = 64;
 
   private final ServerGroup servers;

@@ -66,7 +66,10 @@ public final class RegistrationEngine implements AutoCloseable {
   /** The interval of comparisons while the watches are reliable, and report no change. */
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
-  /** The delay from a change to its comparison, which would remove leftovers if it came earlier. */
+  /**
+   * The delay between a change of the node and the comparison. An earlier comparison would remove
+   * the services of a previous run before they can be registered again.
+   */
   private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
 
   private static final long SPREAD_PER_PROCESS_NANOS = SECOND / 100;

@@ -131,8 +131,8 @@ public final class RegistrySync implements AutoCloseable {
    * Waits for Consul's verdict on a local instance, as the registry had published it before the
    * call.
    *
-   * @return fails with {@link ConsulException} if the servers refuse the instance, and with {@link
-   *     IllegalStateException} if the instance is not written to Consul
+   * @return a future that fails with {@link ConsulException} if the servers refuse the instance,
+   *     and with {@link IllegalStateException} if the instance is not written to Consul
    */
   public CompletableFuture<Void> accepted(String id) {
     return caughtUp()
