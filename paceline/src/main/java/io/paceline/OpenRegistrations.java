@@ -42,8 +42,8 @@ final class OpenRegistrations {
   private final Map<String, ServiceRegistration> byId = new HashMap<>();
 
   /**
-   * Creates an empty set. {@code shown} returns a future that completes when the member's catalog
-   * shows what the registry has published.
+   * Creates an empty set. The supplier {@code shown} returns a future that completes when the
+   * member's catalog shows what the registry has published.
    */
   OpenRegistrations(
       ServiceRegistry registry,

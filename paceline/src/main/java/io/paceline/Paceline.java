@@ -64,8 +64,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service discovery in this process: gossip, a DNS server, multicast DNS and Consul, as far as they
- * are configured. All of them use one {@link #catalog} and one {@link #registry}.
+ * Service discovery in this process: gossip, a DNS server, multicast DNS and Consul, whichever of
+ * these are configured. All of them use one {@link #catalog} and one {@link #registry}.
  *
  * <pre>{@code
  * try (Paceline paceline = Paceline.builder().join("seeds.example.net").keyFile(key).start()) {
@@ -186,7 +186,10 @@ public final class Paceline implements AutoCloseable {
     return parts.add(new LocalServices(self, this::catalog, validator));
   }
 
-  /** A process that reaches its agent over loopback has the address of the agent's node. */
+  /**
+   * Connects to the agents. If this process has a loopback address, its instances use the address
+   * of the agent's node instead.
+   */
   private RemoteAgents connect(ConsulConfig config) {
     boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
     return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
@@ -419,7 +422,8 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * The application's own hooks run at the same time and may still make calls, so lookups go on.
+   * Leaves and stops the DNS servers when the JVM exits. Lookups keep working, because the
+   * application's own shutdown hooks run concurrently and may still make calls.
    */
   void onExit() {
     leaveServers();
@@ -447,7 +451,10 @@ public final class Paceline implements AutoCloseable {
     servers.close();
   }
 
-  /** The hook is removed last, so that a signal during the close still waits for the leave. */
+  /**
+   * Waits for unused threads to end, and removes the shutdown hook. The hook is removed last, so
+   * that a JVM that gets a signal during the close still waits for the leave.
+   */
   private void release() {
     SharedThreads.awaitAllIfUnused();
     try {
@@ -468,8 +475,8 @@ public final class Paceline implements AutoCloseable {
    * }</pre>
    *
    * <p>Methods such as {@link #gossip} pass the builder of a part to a function, for details that
-   * have no setting. These functions run on the thread that starts, in their order and after the
-   * settings have been applied.
+   * have no setting. These functions run on the thread that starts the member, in the order in
+   * which they were added, after the settings have been applied.
    */
   public static final class Builder {
     private final SettingValues values;
@@ -525,8 +532,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the members to join through. They are looked up and tried in the background for as long
-     * as the member runs, and should include this member. One text may list several, with commas.
-     * Default: none; other members may join this one.
+     * as the member runs, and should include this member. One string may list several seeds,
+     * separated by commas. Default: none; other members may join this one.
      *
      * <ul>
      *   <li>{@code HOST[:PORT]}: an address, or all addresses of a DNS name
@@ -549,12 +556,15 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.PROFILE, profile);
     }
 
-    /** Adds a tag of this member. All tags together may have 512 bytes. */
+    /** Adds a tag of this member. All tags together are limited to 512 bytes. */
     public Builder tag(String key, String value) {
       return put(Settings.TAG, key, value);
     }
 
-    /** Sets the datacenter, one DNS label. With Consul, it is that of the servers. Default: dc1. */
+    /**
+     * Sets the datacenter, which must be a single DNS label. With Consul, use the servers'
+     * datacenter. Default: dc1.
+     */
     public Builder dc(String name) {
       return set(Settings.DC, name);
     }
@@ -608,8 +618,8 @@ public final class Paceline implements AutoCloseable {
     // ---- DNS ----
 
     /**
-     * Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. The
-     * other settings of DNS need this one.
+     * Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. All
+     * other DNS settings require this one.
      */
     public Builder dns(String address) {
       return set(Settings.DNS, address);
@@ -651,8 +661,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets how long clients may cache the records of a service, of those with a prefix such as
-     * {@code web*}, or with {@code *} of all. Default: zero.
+     * Sets how long clients may cache the records of a service. The service is given as a name, as
+     * a prefix such as {@code web*}, or as {@code *} for all services. Default: zero.
      */
     public Builder dnsServiceTtl(String service, Duration ttl) {
       return put(Settings.DNS_SERVICE_TTL, service, ttl);
@@ -686,7 +696,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_UPDATE_KEY_FILE, List.of(files));
     }
 
-    /** Sets the lease of a DNS UPDATE that requests none; zero means no end. Default: 2 hours. */
+    /**
+     * Sets the lease of a DNS UPDATE that requests none; zero means that it never expires. Default:
+     * 2 hours.
+     */
     public Builder dnsUpdateLease(Duration lease) {
       return set(Settings.DNS_UPDATE_LEASE, lease);
     }
@@ -732,8 +745,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Adds Consul's servers, {@code [https://]HOST[:PORT]} each. The local services are registered
-     * there, and the catalog has Consul's services. Unreachable servers only delay that. The other
-     * settings of Consul need this one.
+     * there, and the catalog has Consul's services. Unreachable servers only delay that. All other
+     * Consul settings require this one.
      *
      * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind}, {@link #consulLan}
      * or {@link #gossip} is called too. Without it, no gossip port is opened, and it takes up to a
@@ -838,7 +851,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_EXPORT, List.of(services));
     }
 
-    /** Imports these services at the start; {@code *} means all. Default: each at its first use. */
+    /**
+     * Imports these services at the start; {@code *} means all. Default: each service is imported
+     * on first use.
+     */
     public Builder wanImport(String... services) {
       return set(Settings.WAN_IMPORT, List.of(services));
     }
@@ -928,7 +944,10 @@ public final class Paceline implements AutoCloseable {
 
     // ---- Only in Java ----
 
-    /** Adds a source of seeds of your own, beside those of {@link #join} and of earlier calls. */
+    /**
+     * Adds a custom source of seeds, in addition to those from {@link #join} and from earlier
+     * calls.
+     */
     public Builder seedProvider(SeedProvider provider) {
       custom.seedProviders.add(requireNonNull(provider, "provider"));
       return this;
@@ -971,7 +990,7 @@ public final class Paceline implements AutoCloseable {
      * CONSUL_HTTP_TOKEN}.
      *
      * @throws IllegalArgumentException naming a variable that is invalid, or that has the prefix
-     *     but is no setting of this builder, such as {@code PACELINE_HTTP}
+     *     but is not a setting of this builder, such as {@code PACELINE_HTTP}
      */
     public Builder environment() {
       return environment(System.getenv());
@@ -986,8 +1005,8 @@ public final class Paceline implements AutoCloseable {
     /**
      * Sets whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance
      * after SIGTERM. The exit waits as long as a close would. The DNS servers stop, but lookups in
-     * Java work until the end. The hook is removed by the close. Turn it off if a framework closes
-     * its components in order. Default: true.
+     * Java work until the end. Closing the member removes the hook. Turn it off if a framework
+     * closes its components in order. Default: true.
      */
     public Builder shutdownHook(boolean value) {
       shutdownHook = value;

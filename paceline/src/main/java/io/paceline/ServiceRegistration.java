@@ -44,7 +44,7 @@ public final class ServiceRegistration implements AutoCloseable {
    *
    * @return this registration
    * @throws ConsulException if the servers reject the instance, its node or the node's session. The
-   *     kind is {@code DENIED} if the token lacks a right, and the message has Consul's reason
+   *     kind is {@code DENIED} if the token lacks a permission, and the message has Consul's reason
    * @throws TimeoutException if no server has accepted or rejected it in time
    * @throws IllegalStateException if the member does not register in Consul or is closed, or if the
    *     instance is no longer registered

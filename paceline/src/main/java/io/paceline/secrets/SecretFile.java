@@ -58,7 +58,9 @@ public final class SecretFile {
     }
   }
 
-  /** The exception for a file that cannot be used. The reason must not quote its content. */
+  /**
+   * Returns the exception for a file that cannot be used. The reason must not quote its content.
+   */
   public static KeyFileException unusable(String what, Path file, String reason) {
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
   }

@@ -44,7 +44,7 @@ public final class UpdateKeyFile {
     advance();
   }
 
-  /** The keys of files that only their owner may read. Each file must have at least one. */
+  /** Returns the keys of files that only their owner may read. Each file must have at least one. */
   public static List<UpdateKey> read(List<Path> files) throws KeyFileException {
     List<UpdateKey> keys = new ArrayList<>();
     for (Path file : files) {

@@ -48,7 +48,10 @@ import java.util.stream.Stream;
 public final class Resolver {
   private static final String DATACENTER_TAG = "dc";
 
-  /** With a suffix and Consul's prefix, a name is still one DNS label of 63 bytes. */
+  /**
+   * How much of the host's name a default name uses. With a suffix and Consul's prefix, it must
+   * still fit in a DNS label of 63 bytes.
+   */
   private static final int HOST_CHARS_MAX = 45;
 
   /** The settings that a process has with and without gossip. */
@@ -122,7 +125,7 @@ public final class Resolver {
     return values.get(setting).orElseThrow();
   }
 
-  /** Unlike agents, several programs run on one host, so the host's name is not enough. */
+  /** Returns the host's name with a suffix, because one host may run several embedded members. */
   private static String defaultName(UUID suffix) {
     String host = LocalAddress.hostName().orElse("member").replaceFirst("\\..*", "");
     return host.substring(0, Math.min(host.length(), HOST_CHARS_MAX))
@@ -191,7 +194,10 @@ public final class Resolver {
     return apply(custom.gossip, gossip).build();
   }
 
-  /** {@link GossipConfig} has the same rule, but its message cannot name the settings. */
+  /**
+   * Rejects unencrypted gossip beyond loopback, unless it is allowed. {@link GossipConfig} has the
+   * same rule, but its message cannot name the settings.
+   */
   private void requireEncryption(InetAddress ip) {
     Encryption encryption = values.get(Settings.ENCRYPTION).orElse(Encryption.REQUIRE);
     boolean open = !hasKey() || encryption != Encryption.REQUIRE;
@@ -220,7 +226,10 @@ public final class Resolver {
     }
   }
 
-  /** A data directory belongs to one name, so a default name is derived from its path. */
+  /**
+   * Derives the default name from the path of the data directory, if there is one, because a data
+   * directory belongs to one name.
+   */
   private GossipConfig withStableName(GossipConfig config) {
     if (values.has(Settings.NODE)
         || !config.name().equals(name)
@@ -317,8 +326,9 @@ public final class Resolver {
   }
 
   /**
-   * Without stale reads, Consul's data is served only while it is fresh (Consul: {@code allow_stale
-   * = false}). If it is merged with gossip, which is always fresh, it is still served.
+   * Returns whether stale data must not be served. Without stale reads, Consul's data is served
+   * only while it is fresh (Consul: {@code allow_stale = false}). If it is merged with gossip,
+   * which is always fresh, it is still served.
    */
   private static boolean refusesStale(AgentlessConfig consul) {
     return consul.source() == ServiceSource.CONSUL
@@ -374,7 +384,10 @@ public final class Resolver {
             values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl)));
   }
 
-  /** The node's address is not known yet, but its configuration has the default and the limits. */
+  /**
+   * Returns the session's TTL. A configuration with a placeholder address supplies the default and
+   * the validation, because the node's address is not known yet.
+   */
   private Duration sessionTtl() {
     RegistrationConfig.Builder node = RegistrationConfig.builder(name, "localhost");
     values.get(Settings.CONSUL_SESSION_TTL).ifPresent(node::sessionTtl);

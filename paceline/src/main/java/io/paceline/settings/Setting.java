@@ -73,12 +73,12 @@ public final class Setting<T> {
     return type;
   }
 
-  /** The summary, followed by any details. */
+  /** Returns the summary, followed by any details. */
   public List<String> help() {
     return List.copyOf(help);
   }
 
-  /** The default as the help states it; empty if it states none. */
+  /** Returns the default as the help states it; empty if it states none. */
   public String defaultText() {
     return defaultText;
   }
@@ -91,27 +91,27 @@ public final class Setting<T> {
     return Optional.ofNullable(effect);
   }
 
-  /** The key in the agent's file: {@code wan-join}. */
+  /** Returns the key in the agent's file: {@code wan-join}. */
   public String name() {
     return name;
   }
 
-  /** The agent's flag: {@code --wan-join}. */
+  /** Returns the agent's flag: {@code --wan-join}. */
   public String flag() {
     return "--" + name;
   }
 
-  /** The environment variable: {@code PACELINE_WAN_JOIN}. */
+  /** Returns the environment variable: {@code PACELINE_WAN_JOIN}. */
   public String variable() {
     return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
-  /** Spring's property, with a dot after the name of a part: {@code paceline.wan.join}. */
+  /** Returns spring's property, with a dot after the name of a part: {@code paceline.wan.join}. */
   public String property() {
     return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul|agent)-", "$1.");
   }
 
-  /** The method of the Java builder: {@code wanJoin}. */
+  /** Returns the method of the Java builder: {@code wanJoin}. */
   public String method() {
     return Pattern.compile("-(.)")
         .matcher(name)

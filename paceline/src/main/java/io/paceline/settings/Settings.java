@@ -568,7 +568,10 @@ public final class Settings {
 
   private Settings() {}
 
-  /** Returns the settings that every front has, in the order of the help. */
+  /**
+   * Returns the settings that the Java builder, the agent and Spring all have, in the order of the
+   * help.
+   */
   public static List<Setting<?>> all() {
     return List.copyOf(ALL);
   }

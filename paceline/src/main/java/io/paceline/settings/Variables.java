@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads settings from environment variables. An empty variable counts as absent. */
 public final class Variables {
-  /** Those of the launcher and the command line, and Kubernetes' links to a Service "paceline". */
+  /**
+   * The variables that belong to the launcher or the command line, and those that Kubernetes sets
+   * for a Service named "paceline".
+   */
   private static final Pattern OF_OTHER_PROGRAMS =
       Pattern.compile(
           "PACELINE_(JAR|JAVA|HTTP_(ADDR|CA_FILE|TOKEN_FILE)"
@@ -24,7 +27,7 @@ public final class Variables {
   /**
    * Reads the variables of a Java program.
    *
-   * @throws IllegalArgumentException naming a variable that is invalid or is no setting
+   * @throws IllegalArgumentException naming a variable that is invalid or is not a setting
    */
   public static void read(Map<String, String> environment, SettingValues values) {
     List<String> unknown = unknown(environment, Settings.ofLibrary());

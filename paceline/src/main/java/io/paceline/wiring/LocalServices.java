@@ -41,7 +41,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
   private final LocalRegistry registry;
 
   /**
-   * An empty registry.
+   * Creates an empty registry.
    *
    * @param aliased the catalog in which alias checks find their instances
    * @param validator rejects an instance that the servers or agents would not take
