@@ -21,7 +21,10 @@ final class ConnectionWatch {
   /** A server that closes several connections in a row sooner than this is not watched. */
   private static final long SHORT_LIFE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** More than one, because the listener of a dying process still accepts for a moment. */
+  /**
+   * How many short-lived connections in a row are tolerated. It is more than one, because a dying
+   * process still accepts connections for a moment.
+   */
   private static final int SHORT_LIVES_MAX = 3;
 
   /** The test pauses a single-threaded server for this time, plus twice that of a response. */
@@ -46,7 +49,7 @@ final class ConnectionWatch {
     this.resolver = resolver;
   }
 
-  /** Cancelling the returned future ends the watch. */
+  /** Starts the watch. Cancelling the returned future ends the watch. */
   CompletableFuture<WatchEnd> start() {
     end.whenCompleteAsync((how, cancelled) -> close.run(), loop);
     loop.execute(this::connect);
@@ -91,8 +94,9 @@ final class ConnectionWatch {
   }
 
   /**
-   * A server with one thread may offer keep-alive, and then serves no other client until that
-   * connection ends. Nothing in its response says so; only a second connection shows it.
+   * Opens a connection, and tests whether the server still serves other clients. A server with one
+   * thread may offer keep-alive, and then serves no other client until that connection ends.
+   * Nothing in its response says so; only a second connection shows it.
    */
   private CompletableFuture<Channel> openAndTest(ProbeRun run) {
     long begun = System.nanoTime();

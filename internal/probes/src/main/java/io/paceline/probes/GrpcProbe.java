@@ -108,7 +108,7 @@ final class GrpcProbe extends Http2Exchange {
     return Optional.empty();
   }
 
-  /** Protobuf omits the status if it is 0. */
+  /** Returns the serving status in the response. Protobuf omits the field if it is 0. */
   private int status() throws IOException {
     if (response.getByte(0) != 0) {
       throw new IOException("the server sent an unexpected compressed response");
@@ -116,7 +116,7 @@ final class GrpcProbe extends Http2Exchange {
     return response.getByte(PREFIX_BYTES) == STATUS_FIELD ? response.getByte(PREFIX_BYTES + 1) : 0;
   }
 
-  /** The statuses are those of HealthCheckResponse.ServingStatus. */
+  /** Converts a value of {@code HealthCheckResponse.ServingStatus} to a result. */
   private CheckResult result(int status) {
     String service = probe.service().isEmpty() ? "" : " " + probe.service();
     String prefix = "gRPC " + probe.target() + service + ": ";

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
 
-  /** The frames to send. */
+  /** Returns the frames to send. */
   abstract List<Http2Frame> request();
 
   /** Reads a frame of the server; absent while the response is incomplete. */
@@ -93,7 +93,10 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
     result.completeExceptionally(new IOException("the connection was closed without a response"));
   }
 
-  /** The codec's own messages may quote the server's bytes. */
+  /**
+   * Fails the exchange. The codec's own message is replaced, because it may quote the server's
+   * bytes.
+   */
   @Override
   public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     result.completeExceptionally(

@@ -157,8 +157,8 @@ final class HttpProbe {
   }
 
   /**
-   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers may hold
-   * credentials, so they stay within its origin: scheme, host and port (RFC 6454).
+   * Returns the request that follows a redirect (RFC 9110 section 15.4). The check's headers may
+   * hold credentials, so they stay within its origin: scheme, host and port (RFC 6454).
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
@@ -200,7 +200,10 @@ final class HttpProbe {
     }
   }
 
-  /** Closing with unread data resets the connection, which servers log as an error. */
+  /**
+   * Discards the body until the server closes the connection, or for a short time at most. Closing
+   * with unread data resets the connection, which servers log as an error.
+   */
   private CompletableFuture<Void> discardBody(Channel channel) {
     int millis = Math.min(1 + run.timeoutMillis() / 20, DISCARD_MILLIS_MAX);
     Future<?> limit =
@@ -272,7 +275,9 @@ final class HttpProbe {
       head.completeExceptionally(new IOException(NOT_HTTP));
     }
 
-    /** After the head, only its status counts. */
+    /**
+     * Fails the read, unless the head has already arrived. From then on, only its status matters.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       head.completeExceptionally(cause);

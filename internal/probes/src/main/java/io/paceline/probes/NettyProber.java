@@ -42,7 +42,7 @@ public final class NettyProber implements Prober {
   private boolean closed;
 
   /**
-   * Starts no thread yet.
+   * Creates a prober without starting a thread.
    *
    * @param nodeName for the names of threads
    * @param reachable which addresses probes may connect to; all addresses of a host must be
@@ -94,7 +94,7 @@ public final class NettyProber implements Prober {
     }
   }
 
-  /** How often a watch was not started because of the limit. */
+  /** Returns how often a watch was not started because of the limit. */
   public long watchesRefused() {
     return watchesRefused.get();
   }
@@ -125,7 +125,10 @@ public final class NettyProber implements Prober {
         .thenApply(channel -> CheckResult.passing("TCP connect " + tcp.target() + ": accepted"));
   }
 
-  /** No socket or thread is left when it returns, unless the system's resolver hangs. */
+  /**
+   * Closes the prober. No socket or thread is left when it returns, unless the system's resolver
+   * hangs.
+   */
   @Override
   public synchronized void close() {
     closed = true;

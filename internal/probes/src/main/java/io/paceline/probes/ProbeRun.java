@@ -73,14 +73,17 @@ final class ProbeRun {
     return result;
   }
 
-  /** For the run as a whole. The registry enforces it; probes derive shorter waits from it. */
+  /**
+   * Returns the timeout of the whole run. The registry enforces it; probes derive shorter waits
+   * from it.
+   */
   int timeoutMillis() {
     return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
   }
 
   // Addresses.
 
-  /** Resolved on each run, since addresses may change. */
+  /** Resolves the target. Each run does so again, because addresses may change. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     requireRunning();
     return resolver.resolve(target).whenCompleteAsync((addresses, failure) -> {}, loop);
@@ -147,7 +150,10 @@ final class ProbeRun {
     return toFuture(channel.connect(new InetSocketAddress(address, port))).thenApply(ok -> channel);
   }
 
-  /** Netty appends the address to the system's message, which is the cause. */
+  /**
+   * Returns a failure that describes the connection error. It uses the message of the underlying
+   * cause, because Netty appends the address to its own.
+   */
   private static CompletableFuture<Channel> notConnected(HostAndPort target, Throwable failure) {
     Throwable cause = Futures.unwrap(failure);
     String reason =
@@ -168,7 +174,10 @@ final class ProbeRun {
         .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)));
   }
 
-  /** Netty's exceptions for these two have no message, or quote the server's bytes. */
+  /**
+   * Replaces Netty's exceptions for a closed channel and for a response that is not TLS. The first
+   * has no message, and the second quotes the server's bytes.
+   */
   private static Throwable handshakeFailure(Throwable cause) {
     if (cause instanceof ClosedChannelException) {
       return new SSLException("Remote host terminated the handshake", cause);

@@ -30,7 +30,10 @@ final class TargetResolver {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
-  /** Clients of the HTTP API choose the names. Each one that hangs holds a stack of its own. */
+  /**
+   * The limit on concurrent lookups. Clients of the HTTP API choose the names. Each one that hangs
+   * holds a stack of its own.
+   */
   static final int THREADS_MAX = 1_024;
 
   private static final long IDLE_SECONDS = 30;
@@ -52,7 +55,7 @@ final class TargetResolver {
             0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
-  /** The addresses, completed on any thread. Fails at once at the limit of threads. */
+  /** Returns the addresses, completed on any thread. Fails at once at the limit of threads. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     String host = target.host();
     CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
