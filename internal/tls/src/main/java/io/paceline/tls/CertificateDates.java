@@ -15,7 +15,7 @@ import java.util.Optional;
 record CertificateDates(String name, Instant notBefore, Instant notAfter) {
   private static final Duration NOTICE_MAX = Duration.ofDays(30);
 
-  /** A chain is valid while all its certificates are. */
+  /** Returns the period in which all certificates of a chain are valid. */
   static CertificateDates ofChain(String name, List<X509Certificate> chain) {
     return new CertificateDates(
         name,
@@ -23,7 +23,7 @@ record CertificateDates(String name, Instant notBefore, Instant notAfter) {
         Collections.min(chain.stream().map(each -> each.getNotAfter().toInstant()).toList()));
   }
 
-  /** Why it is not valid at this time, if it is not. */
+  /** Returns why the certificate is invalid at the given time, or empty if it is valid. */
   Optional<String> problem(Instant now) {
     if (now.isAfter(notAfter)) {
       return Optional.of(name + " expired at " + notAfter + "; renew it");
@@ -35,8 +35,9 @@ record CertificateDates(String name, Instant notBefore, Instant notAfter) {
   }
 
   /**
-   * The problem, or a notice in the last 30 days. For a short lifetime the notice is its last
-   * quarter, because cert-manager and ACME clients renew when a third is left.
+   * Returns the {@link #problem}, or a warning in the last 30 days before expiry. A short-lived
+   * certificate gets the warning only in the last quarter of its lifetime, because cert-manager and
+   * ACME clients renew when a third is left.
    */
   Optional<String> warning(Instant now) {
     Duration quarter = Duration.between(notBefore, notAfter).dividedBy(4);

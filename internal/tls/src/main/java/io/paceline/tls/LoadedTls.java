@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link PemBundle} after parsing: its context, and what can be said of its certificates.
  *
- * @param chain empty without an own certificate
+ * @param chain empty if this process has no certificate
  * @param trust null without a CA file
  */
 record LoadedTls(
@@ -34,7 +34,10 @@ record LoadedTls(
   /** The type of a subject alternative name (RFC 5280, section 4.2.1.6). */
   private static final Integer DNS_NAME = 2;
 
-  /** By {@code own} and {@code ca}, as far as there are such files. */
+  /**
+   * Returns the dates of this process's certificate ({@code own}) and of the CA ({@code ca}), if
+   * those files are configured.
+   */
   Map<String, CertificateDates> dates() {
     Map<String, CertificateDates> dates = new LinkedHashMap<>();
     if (!chain.isEmpty()) {
@@ -47,7 +50,10 @@ record LoadedTls(
     return dates;
   }
 
-  /** The own certificate's CA, or else the one that lasts longest: a bundle may have old ones. */
+  /**
+   * Returns the CA that issued this process's certificate, or else the one that expires last,
+   * because a bundle may contain old ones.
+   */
   private X509Certificate authority(X509Certificate[] all) {
     return List.of(all).stream()
         .max(Comparator.comparing(this::isIssuer).thenComparing(X509Certificate::getNotAfter))
@@ -73,7 +79,7 @@ record LoadedTls(
         .or(() -> unnamed);
   }
 
-  /** Why the CA file does not vouch for a chain in this role, if it does not. */
+  /** Returns why the CA file does not vouch for a chain in this role, if it does not. */
   Optional<String> rejection(String name, List<X509Certificate> presented, boolean asClient) {
     X509Certificate[] array = presented.toArray(X509Certificate[]::new);
     try {

@@ -80,7 +80,10 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     return new PrivateKeyEntry(privateKey, chain);
   }
 
-  /** A renewal replaces one file before the other. The JDK would accept the mismatched pair. */
+  /**
+   * Returns whether a key matches a certificate. A renewal replaces one file before the other. The
+   * JDK would accept the mismatched pair.
+   */
   private static boolean isPair(Certificate certificate, PrivateKey key)
       throws GeneralSecurityException {
     Signature signature =
@@ -102,7 +105,10 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     }
   }
 
-  /** It stays in memory. PKCS #12 would spend 10,000 rounds of hashing on the empty password. */
+  /**
+   * Returns an in-memory JKS key store. PKCS #12 would spend 10,000 rounds of hashing on the empty
+   * password.
+   */
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);

@@ -33,7 +33,10 @@ record PemFile(Path path, String text) {
     }
   }
 
-  /** The certificates in their order, at least one. Other blocks, such as a key, are ignored. */
+  /**
+   * Returns the certificates in their order, at least one. Other blocks, such as a key, are
+   * ignored.
+   */
   List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> found = new ArrayList<>();
     byte[] bytes = text.getBytes(ISO_8859_1);

@@ -38,7 +38,7 @@ final class PemKey {
   private PemKey() {}
 
   /**
-   * The one key in the file.
+   * Returns the one key in the file.
    *
    * @throws IOException if there is none that can be read without a password; never with its text
    */
@@ -73,7 +73,7 @@ final class PemKey {
     throw last;
   }
 
-  /** The object identifier of the curve, with its tag and length. */
+  /** Returns the object identifier of the curve, with its tag and length. */
   private static byte[] curve(byte[] key) {
     // SEQUENCE { INTEGER 1, OCTET STRING key, [0] curve, … }, all lengths of one byte or two
     int at = contentOf(key, 0);
@@ -98,7 +98,7 @@ final class PemKey {
     return contentOf(der, at) + length;
   }
 
-  /** How many bytes the length takes beyond the first. */
+  /** Returns how many bytes the length takes beyond the first. */
   private static int longForm(byte[] der, int at) {
     int first = at(der, at + 1);
     if (first > 0x82) {

@@ -76,25 +76,31 @@ public final class PemTls {
     return PemBundle.keyEntry(PemFile.read(certificate), PemFile.read(key));
   }
 
-  /** An engine for an accepted connection. With a CA file, the client needs a certificate. */
+  /**
+   * Returns an engine for an accepted connection. With a CA file, the client needs a certificate.
+   */
   public SSLEngine serverEngine() {
     SSLEngine engine = engine(false);
     engine.setNeedClientAuth(hasCa);
     return engine;
   }
 
-  /** An engine for an outgoing connection. It verifies the server's authority, but not its name. */
+  /**
+   * Returns an engine for an outgoing connection. It verifies the server's authority, but not its
+   * name.
+   */
   public SSLEngine clientEngine() {
     return engine(true);
   }
 
-  /** A context whose engines and socket factories use the files as of their creation. */
+  /** Returns a context whose engines and socket factories use the files as of their creation. */
   public SSLContext context() {
     return new ForwardingSslContext(() -> current.get().context());
   }
 
   /**
-   * When the own certificate ({@code own}) and the CA ({@code ca}) expire, if there are such files.
+   * Returns when this process's certificate ({@code own}) and the CA ({@code ca}) expire, if there
+   * are such files.
    */
   public Map<String, Instant> expiries() {
     Map<String, Instant> expiries = new LinkedHashMap<>();
@@ -102,7 +108,7 @@ public final class PemTls {
     return expiries;
   }
 
-  /** Names the own certificate or the CA, if it has expired or is not valid yet. */
+  /** Names this process's certificate or the CA, if it has expired or is not valid yet. */
   public Optional<String> invalidDates(Instant now) {
     return current.get().dates().values().stream()
         .flatMap(dates -> dates.problem(now).stream())
@@ -121,16 +127,17 @@ public final class PemTls {
   }
 
   /**
-   * Why a peer with the same CA file would reject the own certificate of {@link #mutual} TLS, as a
-   * client or a server: its issuer, its key usage, or the lack of this name. Dates do not count.
+   * Returns why a peer with the same CA file would reject this process's certificate for {@link
+   * #mutual} TLS, in either role: its issuer, its key usage, or the lack of this name. Dates are
+   * not checked.
    */
   public Optional<String> unfitness(Optional<String> dnsName) {
     return current.get().unfitness(dnsName, Instant.now());
   }
 
   /**
-   * Why the current CA file or the time rejects the peer of a connection. Empty if they do not, and
-   * during the handshake.
+   * Returns why the peer of a connection is no longer trusted, given the current CA file and time.
+   * The result is empty if the peer is trusted, and during the handshake.
    */
   public Optional<String> distrust(SSLEngine connection, Instant now) {
     List<X509Certificate> chain = peerChain(connection);
@@ -141,7 +148,9 @@ public final class PemTls {
             .or(() -> current.get().rejection(PEER, chain, !connection.getUseClientMode()));
   }
 
-  /** Whether the peer has presented a certificate with exactly this DNS name, in any case. */
+  /**
+   * Returns whether the peer has presented a certificate with exactly this DNS name, ignoring case.
+   */
   public static boolean isCertifiedAs(SSLEngine connection, String dnsName) {
     List<X509Certificate> chain = peerChain(connection);
     return !chain.isEmpty() && LoadedTls.hasName(chain.get(0), dnsName);
