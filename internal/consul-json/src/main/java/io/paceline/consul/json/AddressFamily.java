@@ -12,7 +12,7 @@ public final class AddressFamily {
 
   private AddressFamily() {}
 
-  /** {@code ipv4}, {@code ipv6}, or "" for a host name and for no address. */
+  /** Returns {@code ipv4}, {@code ipv6}, or "" for a host name and for no address. */
   static String of(String address) {
     if (IPV4.matcher(address).matches()) {
       return "ipv4";
@@ -20,7 +20,7 @@ public final class AddressFamily {
     return ipv6(address).isPresent() ? "ipv6" : "";
   }
 
-  /** Whether this is the wildcard address, which clients cannot connect to. */
+  /** Returns whether this is the wildcard address, which clients cannot connect to. */
   public static boolean isUnspecified(String address) {
     return address.matches("0{1,3}(\\.0{1,3}){3}")
         || ipv6(address).filter(InetAddress::isAnyLocalAddress).isPresent();

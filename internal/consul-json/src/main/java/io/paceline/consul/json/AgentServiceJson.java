@@ -28,12 +28,12 @@ public record AgentServiceJson(
     @Nullable String contentHash,
     String datacenter) {
 
-  /** Without a content hash. */
+  /** Converts an instance, without a content hash. */
   public static AgentServiceJson of(ServiceInstance instance, String datacenter) {
     return of(instance, datacenter, null);
   }
 
-  /** With one, unless it is null. */
+  /** Converts an instance, with the given content hash unless that is null. */
   public static AgentServiceJson of(
       ServiceInstance instance, String datacenter, @Nullable String contentHash) {
     ServiceExtras extras = ServiceExtras.of(instance);

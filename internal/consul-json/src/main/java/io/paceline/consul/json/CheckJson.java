@@ -60,12 +60,12 @@ public record CheckJson(
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
 
-  /** A check of a node as the HTTP API shows it. */
+  /** Returns a check of a node as the HTTP API shows it. */
   public static CheckJson ofNode(String node, CheckReport check) {
     return shown(node, "", "", List.of(), check);
   }
 
-  /** A check of an instance, or of its node, as the HTTP API shows it. */
+  /** Returns a check of an instance, or of its node, as the HTTP API shows it. */
   public static CheckJson of(ServiceInstance instance, CheckReport check) {
     String node = instance.node().orElseThrow();
     return check.isNodeCheck()
@@ -95,7 +95,10 @@ public record CheckJson(
         0L);
   }
 
-  /** A peer's record may have any text, which must not break a response. */
+  /**
+   * Returns the normalized definition, or an empty object if it is invalid. A peer's record may
+   * contain any text, which must not break a response.
+   */
   private static RawJson validated(String definition) {
     try {
       return new RawJson(
@@ -106,7 +109,7 @@ public record CheckJson(
   }
 
   /**
-   * A check for Consul's servers.
+   * Returns a check for Consul's servers.
    *
    * @param serviceId empty for a check of the node, as is the service's name
    */
@@ -132,7 +135,7 @@ public record CheckJson(
   }
 
   /**
-   * The liveness check of a node for Consul's servers.
+   * Returns the liveness check of a node for Consul's servers.
    *
    * @param session the name of the session whose state the servers copy to it, if there is one
    */
@@ -184,12 +187,12 @@ public record CheckJson(
         modifyIndex);
   }
 
-  /** Whether it has exactly this status. */
+  /** Returns whether the check has exactly this status. */
   public boolean is(HealthStatus wanted) {
     return status.equals(wanted.text());
   }
 
-  /** Whether it is a check of the node as a whole. */
+  /** Returns whether this is a check of the node as a whole. */
   public boolean isOfNode() {
     return serviceId.isEmpty();
   }
@@ -216,7 +219,7 @@ public record CheckJson(
   }
 
   /**
-   * The check of a server's response. An unknown status counts as critical.
+   * Returns the check of a server's response. An unknown status counts as critical.
    *
    * @throws IllegalArgumentException if the catalog's model rejects it
    */
@@ -232,7 +235,7 @@ public record CheckJson(
   }
 
   /**
-   * The check of a client's request, with its output and definition.
+   * Returns the check of a client's request, with its output and definition.
    *
    * @throws IllegalArgumentException with Consul's message
    */
@@ -256,7 +259,7 @@ public record CheckJson(
   }
 
   /**
-   * A status in a client's request.
+   * Parses a status in a client's request.
    *
    * @throws IllegalArgumentException with Consul's message
    */
@@ -296,9 +299,9 @@ public record CheckJson(
       Map<String, List<String>> header) {
 
     /**
-     * The definition as Consul writes it: without unknown fields and zero values. Every member and
-     * every reader gets it, so the headers, the body and the credentials of the URL are dropped
-     * too.
+     * Returns the definition as Consul writes it: without unknown fields and zero values. Every
+     * member and every reader gets it, so the headers, the body and the credentials of the URL are
+     * dropped too.
      */
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));

@@ -49,7 +49,7 @@ public final class ConsulJson {
 
   private ConsulJson() {}
 
-  /** Compact JSON of a record, or of a collection or map of them. */
+  /** Returns compact JSON of a record, or of a collection or map of them. */
   public static String write(@Nullable Object value) {
     return COMPACT.toJson(value);
   }
@@ -67,13 +67,16 @@ public final class ConsulJson {
     return LENIENT.fromJson(json.isJsonObject() ? json : new JsonObject(), type);
   }
 
-  /** The same for the next value of a stream, which costs half as much as by way of a tree. */
+  /**
+   * Reads a response of Consul from the next value of a stream, which costs half as much as
+   * building a tree first.
+   */
   public static <T extends Record> T readResponse(JsonReader in, Class<T> type) throws IOException {
     T read = LENIENT.getAdapter(type).read(in);
     return read != null ? read : readResponse(new JsonObject(), type);
   }
 
-  /** The same for a list, which is empty unless the response is an array. */
+  /** Reads a response of Consul as a list, which is empty unless the response is an array. */
   public static <T extends Record> List<T> readResponses(JsonElement json, Class<T> type) {
     return json instanceof JsonArray array
         ? array.asList().stream().map(element -> readResponse(element, type)).toList()
@@ -99,7 +102,7 @@ public final class ConsulJson {
     return readRequest(parseRequest(body), type);
   }
 
-  /** The same for a request that is parsed already. */
+  /** Like {@link #readRequest(Bytes, Class)}, for a request that is already parsed. */
   public static <T extends Record> T readRequest(JsonObject json, Class<T> type) {
     return COMPACT.fromJson(Normalizer.record(json, type), type);
   }
@@ -149,7 +152,10 @@ public final class ConsulJson {
     return COMPACT.toJsonTree(value).getAsJsonObject();
   }
 
-  /** Writes Go's form, and reads the ISO form that {@link Normalizer} makes of Go's two. */
+  /**
+   * Writes a duration in Go's format. It reads ISO 8601, to which {@link Normalizer} converts both
+   * of Go's forms.
+   */
   private static final class DurationAdapter extends TypeAdapter<Duration> {
     @Override
     public void write(JsonWriter out, Duration value) throws IOException {

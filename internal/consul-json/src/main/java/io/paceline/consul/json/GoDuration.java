@@ -16,7 +16,7 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /** Absent if the text is not a duration, or is negative. */
+  /** Parses a duration. The result is empty if the text is invalid or negative. */
   public static Optional<Duration> parse(String text) {
     if (text.equals("0")) {
       return Optional.of(Duration.ZERO);
@@ -31,7 +31,10 @@ public final class GoDuration {
     return end == 0 || end < text.length() ? Optional.empty() : Optional.of(sum);
   }
 
-  /** As Go writes it: {@code 1m30s}, {@code 500ms}; "" for none. */
+  /**
+   * Formats a duration as Go does, such as {@code 1m30s} or {@code 500ms}. Zero becomes an empty
+   * string.
+   */
   public static String text(Duration duration) {
     if (duration.isZero()) {
       return "";

@@ -9,9 +9,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Ignored {
-  /** Their names. */
+  /** Returns the names of the ignored fields. */
   String[] value() default {};
 
-  /** Whether that also holds for every field that the record lacks. */
+  /** Returns whether every field that the record lacks is ignored too. */
   boolean unknownFields() default false;
 }

@@ -80,7 +80,10 @@ final class LenientAdapters implements TypeAdapterFactory {
     }
   }
 
-  /** Go's int has 64 bits, so a number that is too large for Java's is not absent. */
+  /**
+   * Reads a number, clamped to the range of an {@code int}. Go's int has 64 bits, so a larger
+   * number is valid.
+   */
   private static @Nullable Integer nextInt(JsonReader in) throws IOException {
     Long number = nextLong(in);
     return number == null

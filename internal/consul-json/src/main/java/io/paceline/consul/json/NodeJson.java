@@ -19,7 +19,7 @@ public record NodeJson(
     long createIndex,
     long modifyIndex) {
 
-  /** The node as the HTTP API shows it. */
+  /** Returns the node as the HTTP API shows it. */
   public static NodeJson of(NodeEntry node) {
     return new NodeJson(
         node.id().orElse(""),
@@ -32,7 +32,10 @@ public record NodeJson(
         0);
   }
 
-  /** As with a Consul agent, the address of a Paceline member is its LAN and WAN address. */
+  /**
+   * Returns a node's tagged addresses. As with a Consul agent, the address of a Paceline member is
+   * its LAN and WAN address.
+   */
   public static Map<String, String> taggedAddresses(NodeEntry node) {
     if (!node.taggedAddresses().isEmpty() || !MemberNode.isMember(node)) {
       return node.taggedAddresses();
@@ -46,7 +49,7 @@ public record NodeJson(
   }
 
   /**
-   * The node of a response.
+   * Returns the node of a response.
    *
    * @throws IllegalArgumentException if the catalog's model rejects it
    */

@@ -117,7 +117,10 @@ final class Normalizer {
     return type.isRecord() ? record(JsonNull.INSTANCE, type) : new JsonPrimitive(0);
   }
 
-  /** Whether this is a Go zero value, or an object of them. Clients send these for unset fields. */
+  /**
+   * Returns whether this is a Go zero value, or an object of them. Clients send these for unset
+   * fields.
+   */
   static boolean isZero(JsonElement value) {
     if (value instanceof JsonObject object) {
       return object.asMap().values().stream().allMatch(Normalizer::isZero);
@@ -138,7 +141,7 @@ final class Normalizer {
     return value.getAsString();
   }
 
-  /** A text such as {@code 10s}, or a number of nanoseconds. */
+  /** Parses a text such as {@code 10s}, or a number of nanoseconds. */
   static Duration duration(String name, JsonElement value) {
     if (isNumber(value)) {
       return Duration.ofNanos(exact(name, value, "a duration"));
@@ -176,7 +179,7 @@ final class Normalizer {
     }
   }
 
-  /** Begins as Consul's message does. */
+  /** Returns an exception whose message has the same prefix as Consul's. */
   static IllegalArgumentException invalid(String what) {
     return new IllegalArgumentException("Request decode failed: " + what);
   }
@@ -243,7 +246,9 @@ final class Normalizer {
       return exact != null ? exact : fields.get(key(name));
     }
 
-    /** Whether a request's field is without effect. Rejects an unsupported one that is set. */
+    /**
+     * Returns whether a request's field is without effect. Rejects an unsupported one that is set.
+     */
     boolean skips(String name, JsonElement value) {
       Unsupported.Feature feature = unsupported.get(key(name));
       if (feature != null && feature.isRequestedBy(name, value)) {

@@ -14,7 +14,7 @@ import java.util.Map;
  * For {@code @JsonAdapter}: writes an empty list or map as {@code null}, as Go writes a nil one.
  */
 public final class NullIfEmpty implements TypeAdapterFactory {
-  /** For Gson. */
+  /** Creates the factory. Gson calls this constructor. */
   public NullIfEmpty() {}
 
   @Override

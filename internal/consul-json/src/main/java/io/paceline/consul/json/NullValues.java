@@ -10,7 +10,7 @@ import java.io.IOException;
 
 /** For {@code @JsonAdapter}: writes the null values of a map, which Gson would leave out. */
 public final class NullValues implements TypeAdapterFactory {
-  /** For Gson. */
+  /** Creates the factory. Gson calls this constructor. */
   public NullValues() {}
 
   @Override

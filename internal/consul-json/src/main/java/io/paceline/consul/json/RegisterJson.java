@@ -32,7 +32,7 @@ public record RegisterJson(
     List<CheckJson> checks,
     boolean skipNodeUpdate) {
 
-  /** The node as it is described here, under the catalog's spelling of its name. */
+  /** Returns the node as it is described here, under the catalog's spelling of its name. */
   public NodeEntry toEntry(String name, String ownDatacenter) {
     return NodeEntry.builder(name, address, ownDatacenter)
         .id(requireNonNullElse(id, ""))
@@ -41,7 +41,7 @@ public record RegisterJson(
         .build();
   }
 
-  /** {@code Check}, then {@code Checks}. */
+  /** Returns {@code Check}, followed by {@code Checks}. */
   public List<CheckJson> allChecks() {
     return Stream.concat(Stream.ofNullable(check), checks.stream()).toList();
   }

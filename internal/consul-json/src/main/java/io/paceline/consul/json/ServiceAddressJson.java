@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceAddressJson(String address, int port) {
   private static final int PORT_MAX = 65_535;
 
-  /** Those that were registered. */
+  /** Returns the tagged addresses that the instance was registered with. */
   static Map<String, ServiceAddressJson> registered(ServiceInstance instance) {
     Map<String, ServiceAddressJson> all = new TreeMap<>();
     instance
@@ -20,7 +20,10 @@ public record ServiceAddressJson(String address, int port) {
     return all;
   }
 
-  /** Also those that Consul's agent derives from an IP address; null if there are none. */
+  /**
+   * Returns the registered tagged addresses and those that Consul's agent derives from an IP
+   * address, or null if there are none.
+   */
   static @Nullable Map<String, ServiceAddressJson> shown(ServiceInstance instance) {
     Map<String, ServiceAddressJson> all = registered(instance);
     String address = instance.address().orElse("");
@@ -33,7 +36,7 @@ public record ServiceAddressJson(String address, int port) {
     return all.isEmpty() ? null : all;
   }
 
-  /** Those of a response, without any whose port is invalid. */
+  /** Converts the tagged addresses of a response, skipping any whose port is invalid. */
   static Map<String, HostAndPort> usable(Map<String, ServiceAddressJson> json) {
     Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
@@ -45,7 +48,10 @@ public record ServiceAddressJson(String address, int port) {
     return all;
   }
 
-  /** Those of a request, where a tag such as {@code lan_ipv6} requires its family. */
+  /**
+   * Validates and converts the tagged addresses of a request. A tag such as {@code lan_ipv6}
+   * requires an address of that family.
+   */
   static Map<String, HostAndPort> validated(Map<String, ServiceAddressJson> json) {
     Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(

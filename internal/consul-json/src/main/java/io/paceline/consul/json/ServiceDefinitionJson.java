@@ -57,7 +57,7 @@ public record ServiceDefinitionJson(
   public record Place(String zone) {}
 
   /**
-   * The instance to register, still without a node.
+   * Returns the instance to register, still without a node.
    *
    * @throws IllegalArgumentException naming the part and its value, if one is invalid
    */
@@ -96,7 +96,7 @@ public record ServiceDefinitionJson(
   }
 
   /**
-   * The checks without the empty ones. Consul numbers {@code Check} before {@code Checks}.
+   * Returns the checks without the empty ones. Consul numbers {@code Check} before {@code Checks}.
    *
    * @throws IllegalArgumentException as {@link ConsulJson#readRequest(JsonObject, Class)} does
    */

@@ -17,7 +17,10 @@ public record ServiceExtras(
     @Nullable String warmUp,
     @Nullable String drainingUntil) {
 
-  /** Those of an instance. An attribute without {@code =} has no value (RFC 6763 section 6.4). */
+  /**
+   * Returns the extra fields of an instance. An attribute without {@code =} has no value (RFC 6763
+   * section 6.4).
+   */
   public static ServiceExtras of(ServiceInstance instance) {
     Map<String, @Nullable String> attributes = new LinkedHashMap<>();
     for (TxtAttributes.Attribute attribute : instance.attributes().entries()) {

@@ -54,12 +54,15 @@ public record ServiceJson(
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
 
-  /** Consul shows this for every service, also for one that is no proxy. */
+  /** Consul shows this for every service, even one that is not a proxy. */
   public record Proxy(String mode, @Nullable RawJson meshGateway, @Nullable RawJson expose) {
     static final Proxy NONE = new Proxy("", RawJson.EMPTY_OBJECT, RawJson.EMPTY_OBJECT);
   }
 
-  /** The instance as the HTTP API shows it. Consul leaves out a port of 0 here, and only here. */
+  /**
+   * Returns the instance as the HTTP API shows it. Consul leaves out a port of 0 here, and only
+   * here.
+   */
   public static ServiceJson of(ServiceInstance instance) {
     ServiceExtras extras = ServiceExtras.of(instance);
     return new ServiceJson(
@@ -88,7 +91,7 @@ public record ServiceJson(
   }
 
   /**
-   * The instance for Consul's servers, which reject every field that they do not know.
+   * Returns the instance for Consul's servers, which reject every field that they do not know.
    *
    * @param meta the instance's own, and what carries the fields that Consul lacks
    * @param knowsField whether the servers know {@code TaggedAddresses} and {@code Weights}
@@ -122,14 +125,14 @@ public record ServiceJson(
   }
 
   /**
-   * The ID in the registry of a service at an external node. A service ID is unique only within its
-   * node, but those of a registry must be unique within the member.
+   * Returns the ID in the registry of a service at an external node. A service ID is unique only
+   * within its node, but those of a registry must be unique within the member.
    */
   public static String externalId(String node, String id) {
     return node + "/" + id;
   }
 
-  /** A service's ID at its node: the inverse of {@link #externalId}. */
+  /** Returns a service's ID at its node: the inverse of {@link #externalId}. */
   public static String idAtNode(ServiceInstance instance) {
     if (instance.externalNode().isEmpty()) {
       return instance.id(); // fast path: this runs for each instance in each response
@@ -141,7 +144,7 @@ public record ServiceJson(
   }
 
   /**
-   * The instance of a server's response, still without its node and checks.
+   * Returns the instance of a server's response, still without its node and checks.
    *
    * @throws IllegalArgumentException here or from the builder, if the catalog's model rejects it
    */
@@ -174,7 +177,7 @@ public record ServiceJson(
     return instance;
   }
 
-  /** The service of a client's request, as if it were registered at the agent. */
+  /** Returns the service of a client's request, as if it were registered at the agent. */
   public ServiceDefinitionJson toDefinition() {
     return new ServiceDefinitionJson(
         id,

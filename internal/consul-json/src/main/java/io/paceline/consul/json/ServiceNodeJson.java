@@ -40,7 +40,7 @@ public record ServiceNodeJson(
     long createIndex,
     long modifyIndex) {
 
-  /** The entry as the HTTP API shows it. */
+  /** Returns the entry as the HTTP API shows it. */
   public static ServiceNodeJson of(ServiceEntry entry) {
     NodeEntry node = entry.node();
     ServiceInstance instance = entry.instance();

@@ -15,17 +15,17 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 @Repeatable(Unsupported.All.class)
 public @interface Unsupported {
-  /** What they ask for. */
+  /** Returns the feature that the fields ask for. */
   Feature feature();
 
-  /** Their names. */
+  /** Returns the names of the unsupported fields. */
   String[] fields();
 
   /** Holds repeated annotations. */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.TYPE)
   @interface All {
-    /** In the order of their declaration. */
+    /** Returns the annotations in the order of their declaration. */
     Unsupported[] value();
   }
 

@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) {
   private static final int WEIGHT_MAX = 65_535;
 
-  /** Both weights. */
+  /** Converts the weights of an instance. */
   public static WeightsJson of(Weights weights) {
     return new WeightsJson(weights.passing(), weights.warning());
   }
 
   /**
-   * Consul accepts any weight, so those of a response are clamped to the range of an SRV record.
+   * Converts the weights of a response. They are clamped to the range of an SRV record, because
+   * Consul accepts any weight.
    */
   Weights clamped() {
     return Weights.of(clamp(passing), clamp(warning));
@@ -25,12 +26,17 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
     return weight == null ? 1 : Math.max(0, Math.min(WEIGHT_MAX, weight));
   }
 
-  /** Those of a request are rejected instead, with Consul's message. */
+  /**
+   * Converts the weights of a request. A weight that is too low is rejected with Consul's message.
+   */
   Weights validated() {
     return Weights.of(atLeast(1, "Passing", passing), atLeast(0, "Warning", warning));
   }
 
-  /** A Go client sends zeros for a service without weights. */
+  /**
+   * Returns whether both weights are zero or absent. A Go client sends zeros for a service without
+   * weights.
+   */
   boolean isZero() {
     return requireNonNullElse(passing, 0) == 0 && requireNonNullElse(warning, 0) == 0;
   }
