@@ -193,12 +193,13 @@ public final class PacelineCommand implements Runnable {
 
   /**
    * picocli compares only the first letters, so it would suggest --join for Consul's --join-wan.
+   * The ending -file is ignored, so that Consul's --config-file leads to --config.
    */
   private static Optional<String> optionWithWordsOf(String typed, CommandLine command) {
     if (!typed.matches("--\\w.*")) {
       return Optional.empty();
     }
-    List<String> words = List.of(typed.replaceFirst("=.*", "").split("-", -1));
+    List<String> words = List.of(typed.replaceFirst("(-file)?(=.*)?$", "").split("-", -1));
     return command.getCommandSpec().options().stream()
         .map(option -> option.longestName())
         .filter(name -> List.of(name.split("-", -1)).containsAll(words))

@@ -219,6 +219,8 @@ class PacelineCommandTest {
     assertThat(err.toString()).contains("did you mean --wan-join?");
     assertThat(run("validate", "--http-cert=file")).isEqualTo(2);
     assertThat(err.toString()).contains("did you mean --http-cert-file?");
+    assertThat(run("validate", "--config-file", "file")).isEqualTo(2);
+    assertThat(err.toString()).contains("did you mean --config?");
   }
 
   @Test
