@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.validation.DisplayText;
-import java.util.Iterator;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -33,7 +33,7 @@ class FirstStepsIT {
     agent.awaitLog("'paceline join " + agent.gossip() + "'");
     try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
       String nobody = "127.0.0.1:1";
-assertThat(second.cli("join", nobody, agent.gossip()).out()).contains("joined through");
+      assertThat(second.cli("join", nobody, agent.gossip()).out()).contains("joined through");
       await().until(() -> run("members").out().contains("second"));
     }
   }
