@@ -121,8 +121,8 @@ public abstract class RegistrationConfig {
     public abstract Builder sessionTtl(Duration value);
 
     /**
-     * Sets how many processes may register at the same time. Writes are spread over 10 ms per
-     * process, so that they do not all reach the leader at once. Default: 100.
+     * Sets how many processes may register at the same time. Each write is spread over 10 ms per
+     * process, so that the writes do not all reach the leader at once. Default: 100.
      */
     public abstract Builder expectedProcesses(int value);
 

@@ -72,7 +72,10 @@ public final class RegistrationEngine implements AutoCloseable {
    */
   private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
 
-  private static final long SPREAD_PER_PROCESS_NANOS = SECOND / 100;
+  /** A lost node takes at least two writes: the registration and the session. */
+  private static final int WRITES_PER_REPAIR = 2;
+
+  private static final long SPREAD_PER_WRITE_NANOS = SECOND / 100;
   private static final long SPREAD_MAX_NANOS = 30 * SECOND;
   private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
 
@@ -185,7 +188,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private void start() {
     startedAt = servers.nanoTime();
-    write.dueIn(spread(START_SPREAD_MAX_NANOS));
+    write.dueIn(spread(1, START_SPREAD_MAX_NANOS));
     scheduleRound();
   }
 
@@ -239,7 +242,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * changes or lost its data, and readers are about to trust it again.
    */
   private void onRecovery() {
-    long soon = spread(SPREAD_MAX_NANOS);
+    long soon = spread(1, SPREAD_MAX_NANOS);
     tasks.forEach(task -> task.dueNoLaterThan(soon));
     session.retryWithin(soon);
     content.retryAt(servers.nanoTime() + soon);
@@ -572,11 +575,12 @@ public final class RegistrationEngine implements AutoCloseable {
     sessionEnded = false;
     session.forget();
     content.onNodeLost();
-    write.dueIn(spread(SPREAD_MAX_NANOS));
+    write.dueIn(spread(WRITES_PER_REPAIR, SPREAD_MAX_NANOS));
   }
 
-  private long spread(long maxNanos) {
-    long needed = config.expectedProcesses() * SPREAD_PER_PROCESS_NANOS;
+  /** Returns a random part of the time that all processes need for this many writes each. */
+  private long spread(int writes, long maxNanos) {
+    long needed = SPREAD_PER_WRITE_NANOS * writes * config.expectedProcesses();
     return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
   }
 
