@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -244,9 +245,11 @@ final class AntiEntropy {
   /**
    * Requests the logs in which the sender is ahead, and reports those in which this node is.
    *
-   * @return whether anything was requested
+   * @param isComing tells the owners whose logs have been requested already
+   * @return whether anything was requested, now or already
    */
-  boolean onSummary(long nowNanos, CatalogPeer sender, Summary summary) {
+  boolean onSummary(
+      long nowNanos, CatalogPeer sender, Summary summary, Predicate<String> isComing) {
     Set<String> listed = new HashSet<>();
     List<LogState> wanted = new ArrayList<>();
     List<LogState> ahead = new ArrayList<>();
@@ -267,6 +270,8 @@ final class AntiEntropy {
         }
       }
     }
+    boolean isBehind = !wanted.isEmpty();
+    wanted.removeIf(theirs -> isComing.test(theirs.owner()));
     if (!wanted.isEmpty()) {
       // A log that is too large to be received must not always be the first.
       Collections.rotate(wanted, Math.floorMod(StableHash.mix(nowNanos), wanted.size()));
@@ -275,7 +280,7 @@ final class AntiEntropy {
     if (!ahead.isEmpty()) {
       transmitter.send(sender, new Summary(localName, List.of(), ahead));
     }
-    return !wanted.isEmpty();
+    return isBehind;
   }
 
   private void compare(

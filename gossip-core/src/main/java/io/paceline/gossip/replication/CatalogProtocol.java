@@ -461,7 +461,7 @@ public final class CatalogProtocol {
       }
     }
     publication.publish(nowNanos);
-    boolean requested = antiEntropy.onSummary(nowNanos, sender, summary);
+    boolean requested = antiEntropy.onSummary(nowNanos, sender, summary, catchUp::isPaging);
     if (requested && !catchUp.isPaging()) {
       digests.expedite(nowNanos);
     }

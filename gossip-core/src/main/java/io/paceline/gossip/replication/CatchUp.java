@@ -9,7 +9,9 @@ import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +47,8 @@ final class CatchUp {
   /** How long to wait for suspect peers. An unconfirmed suspicion can last much longer. */
   private static final long SUSPECT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** A peer's response, with the logs in which it is still ahead. */
-  private record Target(String peer, Completeness completeness, List<LogState> missing) {}
+  /** A peer's response, with the logs in which it is still ahead, by owner. */
+  private record Target(String peer, Completeness completeness, Map<String, LogState> missing) {}
 
   private final String localName;
   private final DeadlineQueue timers;
@@ -67,7 +69,7 @@ final class CatchUp {
   /** When this node first had all logs of a peer that does not vouch for its catalog. */
   private @Nullable Long caughtUpSinceNanos;
 
-  /** Since when all peers that have yet to respond are suspect. */
+  /** Since when all peers that have yet to respond are suspect, and no page has arrived. */
   private @Nullable Long onlySuspectsSinceNanos;
 
   private @Nullable Timer retry;
@@ -89,6 +91,11 @@ final class CatchUp {
    */
   boolean isPaging() {
     return paging;
+  }
+
+  /** Returns whether one of the next pages will bring this owner's log. */
+  boolean isPaging(String owner) {
+    return paging && target != null && target.missing.containsKey(owner);
   }
 
   boolean isWaitingForPeersInDoubt(long nowNanos) {
@@ -161,7 +168,9 @@ final class CatchUp {
     if (requested) {
       askAt(nowNanos + RETRY.toNanos()); // an earlier request would transfer them twice
     }
-    target = new Target(summary.sender(), summary.completeness(), new ArrayList<>(summary.logs()));
+    Map<String, LogState> logs = new LinkedHashMap<>();
+    summary.logs().forEach(theirs -> logs.putIfAbsent(theirs.owner(), theirs));
+    target = new Target(summary.sender(), summary.completeness(), logs);
     onProgress(nowNanos);
   }
 
@@ -177,10 +186,17 @@ final class CatchUp {
     }
     int before = pending.missing.size();
     onProgress(nowNanos);
+    if (pending.missing.size() == before) {
+      return;
+    }
+    onlySuspectsSinceNanos = null;
     CatalogPeer peer = peers.capable(pending.peer);
     List<LogState> rest =
-        pending.missing.stream().filter(theirs -> antiEntropy.wants(nowNanos, theirs)).toList();
-    if (peer != null && pending.missing.size() < before && !rest.isEmpty()) {
+        pending.missing.values().stream()
+            .filter(theirs -> antiEntropy.wants(nowNanos, theirs))
+            .toList();
+    paging = false;
+    if (peer != null && !rest.isEmpty()) {
       paging = true;
       antiEntropy.request(nowNanos, peer, rest);
       askAt(nowNanos + RETRY.toNanos());
@@ -196,7 +212,7 @@ final class CatchUp {
     if (pending == null) {
       return;
     }
-    pending.missing.removeIf(theirs -> !isAwaited(nowNanos, theirs));
+    pending.missing.values().removeIf(theirs -> !isAwaited(nowNanos, theirs));
     if (!pending.missing.isEmpty()) {
       return;
     }
@@ -220,6 +236,7 @@ final class CatchUp {
 
   private void ask(long nowNanos) {
     retry = null;
+    paging = false; // a page that is this late may be lost
     if (!isWaitingOnlyForSuspects()) {
       onlySuspectsSinceNanos = null;
     } else if (onlySuspectsSinceNanos == null) {

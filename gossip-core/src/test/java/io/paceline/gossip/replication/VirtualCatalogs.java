@@ -176,7 +176,7 @@ final class VirtualCatalogs {
       from.bytesSent += body.size();
       trace(from, to, body);
       if (body.size() <= streamBytesMax) {
-        deliver(from, to, body, 2_000 + random.nextInt(2_000), null);
+        deliver(from, to, body, (int) streamDelay.toMillis() * 1_000 + random.nextInt(2_000), null);
       }
     }
 
@@ -215,6 +215,8 @@ final class VirtualCatalogs {
 
   /** Streams get lost, and every node knows it. */
   boolean tcpBlocked;
+
+  Duration streamDelay = Duration.ofMillis(2);
 
   /** A larger message is dropped, as by a receiver with a small heap. */
   int streamBytesMax = Integer.MAX_VALUE;

@@ -1,0 +1,90 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A member joins a catalog in which each owner's log fills a page. */
+class CatchUpTest {
+  private static final int OWNERS = 4;
+  private static final int INSTANCES_EACH = 20;
+  private static final String PADDING = "x".repeat(30_000);
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  private final VirtualCatalogs cluster = new VirtualCatalogs(1);
+
+  @Test
+  void a_summary_requests_no_log_that_a_page_will_bring() {
+    Node joiner = join();
+    long before = pagesSent();
+    cluster.runUntil(unused -> pagesSent() > before, LONG);
+    List<Bytes> summaries = List.copyOf(joiner.received);
+    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+
+    summaries.forEach(summary -> cluster.inject(joiner, cluster.node("n1").address, summary));
+    cluster.runUntil(unused -> !joiner.catalog.isCatchingUp(), LONG);
+
+    assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
+    assertThat(pagesSent() - before).isEqualTo(OWNERS);
+  }
+
+  @Test
+  void a_lost_page_is_requested_again() {
+    Node joiner = join();
+    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+    cluster.streamBytesMax = 0;
+    cluster.runFor(Duration.ofMillis(500));
+    assertThat(joiner.catalog.isCatchingUp()).isTrue();
+
+    cluster.streamBytesMax = Integer.MAX_VALUE;
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
+  }
+
+  @Test
+  void waits_for_suspect_peers_while_their_pages_arrive() {
+    Node joiner = join();
+    cluster
+        .others(node -> !node.equals(joiner))
+        .forEach(peer -> cluster.notifyUp(joiner, peer, /* suspect= */ true));
+
+    for (int outage = 0; outage < 2; outage++) {
+      int shown = joiner.showing();
+      cluster.streamBytesMax = Integer.MAX_VALUE;
+      cluster.runUntil(unused -> joiner.showing() > shown, LONG);
+      cluster.streamBytesMax = 0;
+      cluster.runFor(Duration.ofSeconds(9));
+    }
+
+    assertThat(joiner.showing()).isLessThan(OWNERS * INSTANCES_EACH);
+    assertThat(joiner.catalog.isCatchingUp()).isTrue();
+  }
+
+  private Node join() {
+    for (int n = 1; n <= OWNERS; n++) {
+      Node owner = cluster.start("n" + n, 0);
+      for (int i = 0; i < INSTANCES_EACH; i++) {
+        owner.register(
+            ServiceInstance.builder("web").id("w" + i).port(80).meta(Map.of("p", PADDING)).build());
+      }
+    }
+    cluster.running().forEach(cluster::announce);
+    cluster.runFor(Duration.ofSeconds(10));
+    cluster.streamDelay = Duration.ofMillis(20); // so that a test can act between two pages
+    Node joiner = cluster.start("joiner", 0);
+    cluster.announce(joiner);
+    joiner.catalog.catchUp(cluster.now());
+    return joiner;
+  }
+
+  private long pagesSent() {
+    return cluster.running().stream().mapToLong(node -> node.streamsSent).sum();
+  }
+}
