@@ -6,6 +6,7 @@ import io.paceline.files.FileProblem;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.memory.HeapShare;
 import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -58,7 +59,11 @@ final class DataDirectory implements AutoCloseable {
 
   private static final int SMALL_BYTES_MAX = 64 << 10;
   private static final int PEERS_BYTES_MAX = 1 << 20;
-  private static final int DATACENTERS_BYTES_MAX = 4 << 20;
+
+  /** The routes, and the exported names, which take less room in the file than in the heap. */
+  private static final int DATACENTERS_BYTES_MAX =
+      (4 << 20) + (int) HeapShare.WAN_TOPICS.bytesUpTo(1 << 30);
+
   private static final int REGISTRATIONS_BYTES_MAX =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
 
-  /** Keeps the file below the size that is read, with room for the routes. */
-  private static final int DIRECTORIES_CHARS_MAX = 3 << 20;
-
   final long poolId;
   final List<Route> routes;
 
@@ -72,16 +69,11 @@ public final class WanMemory {
   List<String> lines() {
     List<String> lines = new ArrayList<>(List.of(format(new Identity(poolId))));
     routes.forEach(route -> lines.add(format(route)));
-    long chars = 0;
     for (Map.Entry<String, Set<String>> directory : directories.entrySet()) {
       String datacenter = directory.getKey();
       TopicName topic = new TopicName(datacenter, TopicName.DIRECTORY, datacenter);
       for (var part : TopicContent.split(TopicContent.directory(directory.getValue()))) {
-        String line = format(new Update(topic, 0, false, false, 0, part));
-        chars += line.length();
-        if (chars <= DIRECTORIES_CHARS_MAX) {
-          lines.add(line);
-        }
+        lines.add(format(new Update(topic, 0, false, false, 0, part)));
       }
     }
     return lines;
