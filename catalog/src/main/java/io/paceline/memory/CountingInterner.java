@@ -14,10 +14,10 @@ final class CountingInterner<T> {
   /*
    * Most distinct values have one holder, such as the name of a pod. A HashMap would add 64 bytes
    * to each, and peers could slow it down with colliding hashes. So this is a set-associative table
-   * with 8 bytes per slot. If a bucket is full, a value is merely not shared.
+   * with 9 bytes per slot. If a bucket is full, a value is merely not shared.
    */
   private static final int BUCKET_SLOTS = 8;
-  private static final long SLOT_BYTES = 8;
+  private static final long SLOT_BYTES = 9;
 
   private final ToLongFunction<T> heapSize;
   private final UnaryOperator<T> acquireParts;
@@ -25,6 +25,10 @@ final class CountingInterner<T> {
 
   private @Nullable Object[] values = new Object[BUCKET_SLOTS];
   private int[] holders = new int[BUCKET_SLOTS];
+
+  /** Some bits of each value's hash. Reading the value itself would cost several cache misses. */
+  private byte[] fingerprints = new byte[BUCKET_SLOTS];
+
   private int size;
   private long savedBytes;
 
@@ -48,10 +52,11 @@ final class CountingInterner<T> {
   /** Returns an equal value, which the caller must {@link #release} later. */
   @SuppressWarnings("unchecked") // the table holds only values
   T acquire(T value) {
-    int first = bucket(value);
+    long hash = hash(value);
+    int first = bucket(hash);
     for (int slot = first; slot < first + BUCKET_SLOTS; slot++) {
       Object known = values[slot];
-      if (known != null && known.equals(value)) {
+      if (fingerprints[slot] == fingerprint(hash) && known != null && known.equals(value)) {
         holders[slot]++;
         savedBytes += heapSize.applyAsLong(value);
         return (T) known;
@@ -68,7 +73,7 @@ final class CountingInterner<T> {
   /** Ends one use of an object that {@link #acquire} has returned. */
   @SuppressWarnings("ReferenceEquality") // an equal object outside the table has saved nothing
   void release(T value) {
-    int first = bucket(value);
+    int first = bucket(hash(value));
     for (int slot = first; slot < first + BUCKET_SLOTS; slot++) {
       if (values[slot] == value) {
         if (--holders[slot] > 0) {
@@ -89,7 +94,8 @@ final class CountingInterner<T> {
 
   /** Takes a free slot, or else that of a value with one holder, which saves nothing. */
   private void insert(Object value, int count) {
-    int first = bucket(value);
+    long hash = hash(value);
+    int first = bucket(hash);
     int least = first;
     for (int slot = first + 1; slot < first + BUCKET_SLOTS; slot++) {
       least = holders[slot] < holders[least] ? slot : least;
@@ -98,6 +104,7 @@ final class CountingInterner<T> {
       size += holders[least] == 0 ? 1 : 0;
       values[least] = value;
       holders[least] = count;
+      fingerprints[least] = fingerprint(hash);
     }
   }
 
@@ -107,6 +114,7 @@ final class CountingInterner<T> {
     int[] oldHolders = holders;
     values = new Object[2 * oldValues.length];
     holders = new int[values.length];
+    fingerprints = new byte[values.length];
     size = 0;
     for (int slot = 0; slot < oldValues.length; slot++) {
       Object value = oldValues[slot];
@@ -116,7 +124,15 @@ final class CountingInterner<T> {
     }
   }
 
-  private int bucket(Object value) {
-    return (int) StableHash.mix(value.hashCode()) & (values.length - BUCKET_SLOTS);
+  private static long hash(Object value) {
+    return StableHash.mix(value.hashCode());
+  }
+
+  private static byte fingerprint(long hash) {
+    return (byte) (hash >>> Integer.SIZE);
+  }
+
+  private int bucket(long hash) {
+    return (int) hash & (values.length - BUCKET_SLOTS);
   }
 }
