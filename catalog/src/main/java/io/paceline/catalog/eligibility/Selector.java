@@ -75,7 +75,7 @@ public final class Selector {
 
   private Shares select(List<ServiceEntry> all, Predicate<ServiceEntry> isEjected) {
     List<ServiceEntry> healthy = healthy(all);
-    List<ServiceEntry> fit = eligible(healthy.stream().filter(isEjected.negate()).toList());
+    List<ServiceEntry> fit = eligible(filter(healthy, isEjected.negate()));
     boolean areAllEjected = fit.isEmpty();
     if (areAllEjected) {
       fit = eligible(healthy);
@@ -103,36 +103,40 @@ public final class Selector {
   }
 
   private List<ServiceEntry> healthy(List<ServiceEntry> entries) {
-    return entries.stream()
-        .filter(e -> e.instance().health().compareTo(policy.worstHealth()) <= 0)
-        .toList();
+    return filter(entries, e -> e.instance().health().compareTo(policy.worstHealth()) <= 0);
   }
 
   private List<ServiceEntry> withoutDraining(List<ServiceEntry> entries) {
-    List<ServiceEntry> staying =
-        entries.stream().filter(e -> e.instance().drainingUntil().isEmpty()).toList();
+    List<ServiceEntry> staying = filter(entries, e -> e.instance().drainingUntil().isEmpty());
     if (!staying.isEmpty()) {
       return staying;
     }
     long now = context.nowEpochMillis();
-    return entries.stream()
-        .filter(e -> e.instance().drainingUntil().orElseThrow().toEpochMilli() > now)
-        .toList();
+    return filter(entries, e -> e.instance().drainingUntil().orElseThrow().toEpochMilli() > now);
   }
 
   private List<ServiceEntry> withoutSuspects(List<ServiceEntry> entries) {
     if (!policy.suspectsEjected()) {
       return entries;
     }
-    List<ServiceEntry> trusted =
-        entries.stream().filter(e -> e.suspicion() != Suspicion.CONFIRMED).toList();
+    List<ServiceEntry> trusted = filter(entries, e -> e.suspicion() != Suspicion.CONFIRMED);
     return 2 * trusted.size() > entries.size() ? trusted : entries;
   }
 
   private List<ServiceEntry> withoutZeroWeight(List<ServiceEntry> entries) {
-    List<ServiceEntry> weighted =
-        entries.stream().filter(e -> configuredWeight(e.instance()) > 0).toList();
+    List<ServiceEntry> weighted = filter(entries, e -> configuredWeight(e.instance()) > 0);
     return weighted.isEmpty() ? entries : weighted;
+  }
+
+  /** Most steps exclude nothing, and then copy nothing. */
+  private static List<ServiceEntry> filter(
+      List<ServiceEntry> entries, Predicate<ServiceEntry> keep) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (!keep.test(entries.get(i))) {
+        return entries.stream().filter(keep).toList();
+      }
+    }
+    return entries;
   }
 
   private List<ServiceEntry> subset(List<ServiceEntry> entries) {
@@ -213,9 +217,13 @@ public final class Selector {
   }
 
   private void spread(List<ServiceEntry> tier, double share, double[] weights, int from) {
-    double total = tier.stream().mapToDouble(e -> weight(e.instance())).sum();
+    double total = 0;
     for (int i = 0; i < tier.size(); i++) {
-      weights[from + i] = share * weight(tier.get(i).instance()) / total;
+      weights[from + i] = weight(tier.get(i).instance());
+      total += weights[from + i];
+    }
+    for (int i = from; i < from + tier.size(); i++) {
+      weights[i] = share * weights[i] / total;
     }
   }
 
@@ -233,7 +241,7 @@ public final class Selector {
 
   private static List<ServiceEntry> tier(
       List<ServiceEntry> entries, Predicate<ServiceEntry> isNear, boolean near) {
-    return entries.stream().filter(e -> isNear.test(e) == near).toList();
+    return filter(entries, e -> isNear.test(e) == near);
   }
 
   private long validUntil(List<ServiceEntry> all) {

@@ -1,7 +1,6 @@
 package io.paceline.catalog.selection;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
@@ -30,11 +29,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -105,7 +104,6 @@ public final class ServiceChooser {
    * @param origin of the selected instances; null if there are none
    * @param isKept whether they are from an earlier view
    * @param unfiltered the candidates for a call without a filter
-   * @param byIdentity has each instance that was a candidate, so that its calls share their probes
    */
   private record State(
       ServiceView view,
@@ -113,7 +111,6 @@ public final class ServiceChooser {
       @Nullable Origin origin,
       boolean isKept,
       Candidates unfiltered,
-      Map<Identity, Chosen> byIdentity,
       Observed observed) {}
 
   /** A selection, with its instances in the same order. */
@@ -125,19 +122,35 @@ public final class ServiceChooser {
   }
 
   /**
-   * The loads of a view's instances, and their ejections at one moment.
+   * A view's instances with their loads, and their ejections at one moment.
    *
+   * @param all one for each entry of the view, in the same order
    * @param ejectionChanges the chooser's count at that moment
    * @param validNanos the time until the first ejected instance returns; 0 if none is ejected
    */
   private record Observed(
-      Map<Identity, InstanceLoad> loads, long ejectionChanges, long atNanos, long validNanos) {
-    InstanceLoad load(ServiceEntry entry) {
-      return requireNonNull(loads.get(Identity.of(entry)));
-    }
+      List<Chosen> all,
+      Set<Identity> ejected,
+      long ejectionChanges,
+      long atNanos,
+      long validNanos) {
 
     boolean isEjected(ServiceEntry entry) {
-      return validNanos > 0 && load(entry).ejectionLeftNanos(atNanos) > 0;
+      return !ejected.isEmpty() && ejected.contains(Identity.of(entry));
+    }
+
+    /** The near and the far instances are each in the view's order, so this takes two passes. */
+    @SuppressWarnings("ReferenceEquality") // a selection consists of the view's own entries
+    Candidates candidates(Selection selection) {
+      List<Chosen> chosen = new ArrayList<>(selection.size());
+      for (int pass = 0; pass < 2; pass++) {
+        for (int i = 0; i < all.size() && chosen.size() < selection.size(); i++) {
+          if (all.get(i).entry() == selection.entries().get(chosen.size())) {
+            chosen.add(all.get(i));
+          }
+        }
+      }
+      return new Candidates(selection, chosen);
     }
   }
 
@@ -357,21 +370,10 @@ public final class ServiceChooser {
       // A selection has ejected or draining instances only as a last resort.
       if (preferred.entries().stream()
           .anyMatch(it -> !now.observed.isEjected(it) && it.instance().drainingUntil().isEmpty())) {
-        return candidates(preferred, now.byIdentity, now.observed);
+        return now.observed.candidates(preferred);
       }
     }
-    return candidates(select(origin, allowed, now.observed), now.byIdentity, now.observed);
-  }
-
-  private Candidates candidates(
-      Selection selection, Map<Identity, Chosen> byIdentity, Observed observed) {
-    List<Chosen> chosen = new ArrayList<>(selection.size());
-    for (ServiceEntry entry : selection.entries()) {
-      chosen.add(
-          byIdentity.computeIfAbsent(
-              Identity.of(entry), unused -> new Chosen(this, entry, observed.load(entry))));
-    }
-    return new Candidates(selection, chosen);
+    return now.observed.candidates(select(origin, allowed, now.observed));
   }
 
   /** Returns the error for a call that got no instance. It says why. */
@@ -432,8 +434,7 @@ public final class ServiceChooser {
 
   /** Returns whether this chooser has ejected the instance, because calls to it failed. */
   public boolean isEjected(ServiceEntry entry) {
-    Observed observed = state().observed;
-    return observed.loads.containsKey(Identity.of(entry)) && observed.isEjected(entry);
+    return state().observed.isEjected(entry);
   }
 
   /**
@@ -512,7 +513,7 @@ public final class ServiceChooser {
     Routing routing = chosen.routing();
     return routing.required == null
         ? last.unfiltered.chosen
-        : last.byIdentity.values().stream().filter(it -> routing.allows(it.entry())).toList();
+        : last.observed.all.stream().filter(it -> routing.allows(it.entry())).toList();
   }
 
   private void tell(Consumer<ChooserListener> event) {
@@ -599,10 +600,8 @@ public final class ServiceChooser {
       }
       selection = selection.withFreshness(anywhere);
     }
-    Map<Identity, Chosen> byIdentity = new ConcurrentHashMap<>();
-    Candidates unfiltered = candidates(selection, byIdentity, observed);
-    State renewed =
-        new State(shown.view, anywhere, origin, isKept, unfiltered, byIdentity, observed);
+    Candidates unfiltered = observed.candidates(selection);
+    State renewed = new State(shown.view, anywhere, origin, isKept, unfiltered, observed);
     if (last != null) {
       keepTurn(last.unfiltered.chosen, unfiltered.chosen);
     }
@@ -616,7 +615,7 @@ public final class ServiceChooser {
    * Otherwise the instances behind one that is ejected again and again would miss their turns.
    */
   private void keepTurn(List<Chosen> before, List<Chosen> after) {
-    Map<InstanceLoad, Integer> indexes = new HashMap<>();
+    IdentityHashMap<InstanceLoad, Integer> indexes = new IdentityHashMap<>(after.size());
     after.forEach(chosen -> indexes.put(chosen.load(), indexes.size()));
     long next = turn.get();
     for (int step = 0; step < before.size(); step++) {
@@ -643,27 +642,52 @@ public final class ServiceChooser {
     return new Selection(shares, validUntil, origin.view.freshness());
   }
 
-  /** An instance keeps its load while it is in the view. One that was critical starts afresh. */
+  /**
+   * Walks along the view and the previous one, which have the same order, so that an unchanged
+   * instance costs no lookup and no allocation.
+   */
+  @SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
   private Observed observe(ServiceView view, @Nullable State last) {
     long changes = ejectionChanges.get(); // first: a change during this method must not be missed
     long now = settings.nanoTime.getAsLong();
-    Map<Identity, InstanceLoad> before = last == null ? Map.of() : last.observed.loads;
-    Map<Identity, InstanceLoad> loads = new HashMap<>();
+    List<Chosen> before = last == null ? List.of() : last.observed.all;
+    // Around an ejection, all hosts are probed again: instances may share the one that has failed.
+    boolean keepsProbes = last != null && isCurrent(last.observed);
+    List<Chosen> all = new ArrayList<>(view.entries().size());
+    Set<Identity> ejected = new HashSet<>();
     long validNanos = 0;
+    int at = 0;
     for (ServiceEntry entry : view.entries()) {
-      if (entry.instance().health() != HealthStatus.CRITICAL) {
-        Identity identity = Identity.of(entry);
-        InstanceLoad load =
-            requireNonNullElseGet(
-                before.get(identity), () -> new InstanceLoad(baseline, settings.ejection));
-        loads.put(identity, load);
-        long left = load.ejectionLeftNanos(now);
-        if (left > 0 && (validNanos == 0 || left < validNanos)) {
-          validNanos = left;
-        }
+      while (at < before.size() && compare(before.get(at).entry(), entry) < 0) {
+        at++;
+      }
+      boolean isKnown = at < before.size() && compare(before.get(at).entry(), entry) == 0;
+      Chosen old = isKnown ? before.get(at++) : null;
+      Chosen chosen =
+          keepsProbes && old != null && old.entry() == entry ? old : successor(old, entry);
+      all.add(chosen);
+      long left = chosen.load().ejectionLeftNanos(now);
+      if (left > 0) {
+        ejected.add(Identity.of(entry));
+        validNanos = validNanos == 0 ? left : Math.min(validNanos, left);
       }
     }
-    return new Observed(loads, changes, now, validNanos);
+    return new Observed(all, ejected, changes, now, validNanos);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // most entries are shared, and need not be read
+  private static int compare(ServiceEntry one, ServiceEntry other) {
+    return one == other ? 0 : ServiceView.ORDER.compare(one, other);
+  }
+
+  /** An instance keeps its load while it is in the view. One that is critical starts afresh. */
+  private Chosen successor(@Nullable Chosen old, ServiceEntry entry) {
+    if (old != null
+        && entry.instance().health() != HealthStatus.CRITICAL
+        && Identity.of(old.entry()).equals(Identity.of(entry))) {
+      return new Chosen(this, entry, old.load());
+    }
+    return new Chosen(this, entry, new InstanceLoad(baseline, settings.ejection));
   }
 
   /** Builds a chooser. Every setting has a default. Not thread-safe. */

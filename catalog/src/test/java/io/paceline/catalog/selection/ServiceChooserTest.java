@@ -116,6 +116,19 @@ class ServiceChooserTest {
   }
 
   @Test
+  void a_change_of_other_instances_does_not_rebuild_the_state_of_this_one() {
+    List.of("a", "c", "e").forEach(node -> catalog.put(on(node)));
+    ServiceChooser chooser = chooser().build();
+    Predicate<ServiceEntry> isC = entry -> entry.node().name().equals("c");
+    Chosen before = chooser.choose(Routing.DEFAULT, isC).orElseThrow();
+
+    catalog.deregister("a");
+    List.of("b", "bb", "d").forEach(node -> catalog.put(on(node)));
+
+    assertThat(chooser.choose(Routing.DEFAULT, isC)).containsSame(before);
+  }
+
+  @Test
   void an_unchanged_catalog_makes_no_new_selection() {
     catalog.put(on("a"));
     ServiceChooser chooser = chooser().build();
