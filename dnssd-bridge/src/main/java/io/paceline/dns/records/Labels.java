@@ -35,17 +35,24 @@ public final class Labels {
 
   /** Prepends a label to a name. Returns null if the label or the result would be too long. */
   public static @Nullable Name prepend(String label, @Nullable Name name) {
-    byte[] text = label.getBytes(StandardCharsets.UTF_8);
-    if (name == null || text.length == 0 || text.length > BYTES_MAX) {
-      return null;
+    return name == null ? null : prepend(List.of(label), name);
+  }
+
+  /** Prepends several labels in one step, because dnsjava parses each new name. */
+  public static @Nullable Name prepend(List<String> labels, Name name) {
+    byte[] wire = new byte[NAME_BYTES_MAX];
+    int at = 0;
+    for (String label : labels) {
+      byte[] text = label.getBytes(StandardCharsets.UTF_8);
+      int end = at + 1 + text.length;
+      if (text.length == 0 || text.length > BYTES_MAX || end + name.length() > NAME_BYTES_MAX) {
+        return null;
+      }
+      wire[at] = (byte) text.length;
+      System.arraycopy(text, 0, wire, at + 1, text.length);
+      at = end;
     }
-    if (1 + text.length + name.length() > NAME_BYTES_MAX) {
-      return null;
-    }
-    byte[] wire = new byte[1 + text.length + name.length()];
-    wire[0] = (byte) text.length;
-    System.arraycopy(text, 0, wire, 1, text.length);
-    System.arraycopy(name.toWire(), 0, wire, 1 + text.length, name.length());
+    System.arraycopy(name.toWire(), 0, wire, at, name.length());
     return fromWire(wire);
   }
 
@@ -73,11 +80,6 @@ public final class Labels {
 
   /** Prepends each dot-separated part of a text to a name, as a separate label. */
   public static @Nullable Name prependDotted(String dotted, Name name) {
-    @Nullable Name result = name;
-    String[] parts = dotted.split("\\.", -1);
-    for (int i = parts.length - 1; i >= 0; i--) {
-      result = prepend(parts[i], result);
-    }
-    return result;
+    return prepend(List.of(dotted.split("\\.", -1)), name);
   }
 }

@@ -29,12 +29,10 @@ public final class ResponseEncoder {
   private static final int POINTER = 0xc000;
   private static final int FIXED_BYTES = 10;
 
-  /** Priority, weight and port precede the target (RFC 2782). */
-  private static final int SRV_FIXED_BYTES = 6;
-
   /** A possible owner of later records, and the answer record that leads to it. */
   private record Target(Owner owner, int root) {}
 
+  private final Name questionName;
   private final byte[] question;
   private final boolean[] labelStarts;
 
@@ -49,6 +47,7 @@ public final class ResponseEncoder {
   private int start;
 
   private ResponseEncoder(Name question) {
+    this.questionName = question;
     this.question = question.toWire();
     this.labelStarts = new boolean[this.question.length];
     for (int at = 0; this.question[at] != 0; at += 1 + this.question[at]) {
@@ -176,14 +175,17 @@ public final class ResponseEncoder {
       writeName(alias.getTarget());
     } else if (each instanceof SOARecord soa) {
       writeSoa(soa);
+    } else if (each instanceof SRVRecord server) {
+      int at = out.u16(server.getPriority()).u16(server.getWeight()).u16(server.getPort()).size();
+      out.write(server.getTarget().toWire(), 0, server.getTarget().length());
+      target(server.getTarget(), at, root);
+    } else if (each.getType() == Type.A || each.getType() == Type.AAAA) {
+      byte[] address = each.rdataToWireCanonical();
+      out.write(address, 0, address.length);
     } else {
-      int at = out.size();
-      byte[] whole = each.toWire(Section.ANSWER);
+      byte[] whole = each.toWire(Section.ANSWER); // the canonical form would lose the letter case
       int from = each.getName().length() + FIXED_BYTES;
       out.write(whole, from, whole.length - from);
-      if (each instanceof SRVRecord server) {
-        target(server.getTarget(), at + SRV_FIXED_BYTES, root);
-      }
     }
   }
 
@@ -213,8 +215,9 @@ public final class ResponseEncoder {
     out.u32((int) soa.getMinimum());
   }
 
+  @SuppressWarnings("ReferenceEquality") // an equal name may differ in letter case
   private void writeName(Name name) {
-    byte[] wire = name.toWire();
+    byte[] wire = name == questionName ? question : name.toWire();
     int at = 0;
     while (wire[at] != 0) {
       int same = question.length - (wire.length - at);

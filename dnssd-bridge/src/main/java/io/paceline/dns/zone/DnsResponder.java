@@ -369,7 +369,10 @@ public final class DnsResponder {
      * @param servers records of any type
      */
     List<Record> addresses(List<Record> servers, List<Record> additional) {
-      Set<Name> done = new HashSet<>();
+      if (servers.stream().noneMatch(SRVRecord.class::isInstance)) {
+        return List.of();
+      }
+      Set<Name> done = new HashSet<>(2 * additional.size());
       additional.stream().filter(Targets::isAddress).forEach(each -> done.add(each.getName()));
       List<Record> found = new ArrayList<>();
       int resolved = 0;

@@ -82,7 +82,8 @@ final class HostNames {
   @Nullable Name target(ServiceEntry entry, Zone.Lookup lookup) {
     Name origin = lookup.origin();
     String address = entry.address();
-    if (IpAddress.parse(address) == null) {
+    IpAddress ip = IpAddress.parse(address);
+    if (ip == null) {
       return AddressRecords.hostName(address);
     }
     if (entry.instance().address().isEmpty()) {
@@ -93,7 +94,7 @@ final class HostNames {
         return target;
       }
     }
-    return addressName(address, entry.node(), origin);
+    return Labels.prepend(List.of(ip.hex(), "addr", datacenterOf(entry.node())), origin);
   }
 
   /** Returns whether {@link #node} finds a node at another address under this node's name. */
@@ -108,17 +109,8 @@ final class HostNames {
 
   /** The name of a node; null where it does not fit into a DNS name. */
   @Nullable Name nodeName(NodeEntry node, Name origin) {
-    Name below = Labels.prepend("node", Labels.prepend(datacenterOf(node), origin));
+    Name below = Labels.prepend(List.of("node", datacenterOf(node)), origin);
     return below == null ? null : Labels.prependDotted(node.name(), below);
-  }
-
-  private @Nullable Name addressName(String address, NodeEntry node, Name origin) {
-    IpAddress ip = IpAddress.parse(address);
-    if (ip == null) {
-      return null;
-    }
-    Name below = Labels.prepend("addr", Labels.prepend(datacenterOf(node), origin));
-    return Labels.prepend(ip.hex(), below);
   }
 
   /** The address records of a target that {@link #target} made. */

@@ -40,7 +40,8 @@ record SelectedInstances(
   static SelectedInstances of(
       List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
     List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
-    List<ServiceEntry> weighted = all.stream().filter(e -> configuredWeight(e) > 0).toList();
+    List<ServiceEntry> weighted =
+        weightless.isEmpty() ? all : all.stream().filter(e -> configuredWeight(e) > 0).toList();
     Shares first = Selector.select(weighted, policy, context);
     Shares last = Selector.select(weightless, policy, context);
     List<Integer> selectedWeights = weights(first);

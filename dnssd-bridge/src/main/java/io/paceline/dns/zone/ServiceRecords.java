@@ -1,5 +1,6 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.config.ResponseConfig;
@@ -7,10 +8,8 @@ import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
@@ -76,9 +75,7 @@ public final class ServiceRecords implements NameRecords {
    * with the sum of their weights.
    */
   private RecordSet addressesOrAlias(int type) {
-    // Records are poor keys: dnsjava encodes them for each hash, and neighbouring addresses
-    // collide.
-    Map<IpAddress, Integer> sums = new LinkedHashMap<>();
+    Map<IpAddress, Integer> sums = new LinkedHashMap<>(2 * entries.size());
     for (int i = 0; i < entries.size(); i++) {
       IpAddress ip = IpAddress.parse(address(entries.get(i), type));
       if (ip != null && ip.type() == type) {
@@ -134,13 +131,15 @@ public final class ServiceRecords implements NameRecords {
   private RecordSet srvRecords() {
     List<Record> records = new ArrayList<>();
     List<Integer> srvWeights = new ArrayList<>();
-    Set<Record> addresses = new LinkedHashSet<>();
+    Map<RecordKey, Record> addresses = new LinkedHashMap<>(2 * entries.size());
     for (Server server : onePerEndpoint(servers())) {
       records.add(server.srv());
       srvWeights.add(server.srv().getWeight());
-      addresses.addAll(hosts.addresses(server.srv().getTarget(), server.entry()));
+      for (Record address : hosts.addresses(server.srv().getTarget(), server.entry())) {
+        addresses.putIfAbsent(new RecordKey(address), address);
+      }
     }
-    return new RecordSet(records, srvWeights, List.copyOf(addresses));
+    return new RecordSet(records, srvWeights, List.copyOf(addresses.values()));
   }
 
   /**
@@ -178,7 +177,7 @@ public final class ServiceRecords implements NameRecords {
 
   /** Instances with the same target and port share the SRV record of the first. */
   private static List<Server> onePerEndpoint(List<Server> servers) {
-    Map<Endpoint, Server> first = new LinkedHashMap<>();
+    Map<Endpoint, Server> first = new LinkedHashMap<>(2 * servers.size());
     servers.forEach(server -> first.putIfAbsent(server.endpoint(), server));
     return List.copyOf(first.values());
   }
@@ -187,6 +186,13 @@ public final class ServiceRecords implements NameRecords {
   private record Server(ServiceEntry entry, SRVRecord srv) {
     Endpoint endpoint() {
       return new Endpoint(srv.getTarget(), srv.getPort());
+    }
+  }
+
+  /** Records are poor keys, because dnsjava encodes them for each hash and each comparison. */
+  private record RecordKey(Bytes data, Name owner) {
+    RecordKey(Record of) {
+      this(Bytes.wrap(of.rdataToWireCanonical()), of.getName());
     }
   }
 
