@@ -40,8 +40,7 @@ public final class FleetReport {
             case "burst" -> new FleetRun(SEED, 10).burstBytes(size) + " bytes for each change";
             case "former" ->
                 number(new FleetRun(SEED, 5).idleGrowth(size), 2) + " times the idle traffic";
-            case "change" ->
-                number(LargeService.cpuPerChange(size).toNanos() / 1e6, 2) + " ms of CPU time";
+            case "change" -> text(LargeService.cpuPerChange(size));
             default -> throw new IllegalArgumentException("unknown part " + part);
           };
       System.out.println(part + ": " + result);
@@ -103,6 +102,15 @@ public final class FleetReport {
             compressed.isEmpty()
                 ? ""
                 : ", or " + number(compressed.getAsLong() / 1e6, 2) + " MB compressed");
+  }
+
+  private static String text(LargeService.Costs costs) {
+    return "CPU time with the next choice %s ms; A query %s ms; SRV query %s ms"
+        .formatted(millis(costs.choice()), millis(costs.addressQuery()), millis(costs.srvQuery()));
+  }
+
+  private static String millis(Duration time) {
+    return number(time.toNanos() / 1e6, 2);
   }
 
   private static String seconds(Duration time) {

@@ -12,6 +12,8 @@ import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.time.Duration;
 import java.util.Arrays;
 import org.xbill.DNS.DClass;
@@ -19,41 +21,72 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
-import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Measures one change of a service, together with the next choice and the next DNS response. */
+/** Measures one change of a service, together with the next choice and the next DNS responses. */
 final class LargeService {
-  private static final int CHANGES = 1_000;
+
+  /** Each size gets the same work, so that the JIT compiler gets equally far. */
+  private static final int CHANGES_TIMES_INSTANCES = 1_000_000;
+
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+  private static final int TIMEOUT_MILLIS = 60_000;
+
+  /** The mean CPU time of the change with the next choice, and that of each query at the server. */
+  record Costs(Duration choice, Duration addressQuery, Duration srvQuery) {}
 
   private LargeService() {}
 
-  /** Returns the mean CPU time of all Java threads, after as many changes for the JIT compiler. */
-  static Duration cpuPerChange(int instances) throws IOException {
+  /** Measures a series of changes, after as many for the JIT compiler. */
+  static Costs cpuPerChange(int instances) throws IOException {
     SnapshotBuilder builder = new SnapshotBuilder();
     for (int i = 0; i < instances; i++) {
       builder.put(entry(i, 1));
     }
     MemorySource source = new MemorySource();
     try (CatalogFront catalog = CatalogFront.open(source);
+        DatagramSocket client = new DatagramSocket();
         DnsServer dns =
             DnsServer.start(DnsConfig.builder().bind("127.0.0.1", 0).build(), catalog)) {
       ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
-      SimpleResolver resolver = new SimpleResolver(dns.address());
-      resolver.setIgnoreTruncation(true);
-      Record question = Record.newRecord(Name.fromString("web.service.consul."), Type.A, DClass.IN);
-      long start = 0;
-      for (int change = 0; change < 2 * CHANGES; change++) {
-        start = change == CHANGES ? cpuNanos() : start;
-        builder.put(entry(change % instances, 2 + change));
-        source.publish(builder.snapshot());
-        if (chooser.choose().isEmpty()
-            || resolver.send(Message.newQuery(question)).getSection(Section.ANSWER).isEmpty()) {
-          throw new IllegalStateException("the service has no instance");
+      client.connect(dns.address());
+      client.setSoTimeout(TIMEOUT_MILLIS);
+      int changes = Math.max(1, CHANGES_TIMES_INSTANCES / instances);
+      long[] nanos = new long[3];
+      for (int change = 0; change < 2 * changes; change++) {
+        if (change == changes) {
+          Arrays.fill(nanos, 0);
         }
+        ServiceEntry changed = entry(change % instances, 2 + change / instances);
+        long start = THREADS.getCurrentThreadCpuTime();
+        builder.put(changed);
+        source.publish(builder.snapshot());
+        if (chooser.choose().isEmpty()) {
+          throw new IllegalStateException("the chooser has no instance");
+        }
+        nanos[0] += THREADS.getCurrentThreadCpuTime() - start;
+        nanos[1] += serverNanos(client, Type.A);
+        nanos[2] += serverNanos(client, Type.SRV);
       }
-      return Duration.ofNanos((cpuNanos() - start) / CHANGES);
+      return new Costs(
+          Duration.ofNanos(nanos[0] / changes),
+          Duration.ofNanos(nanos[1] / changes),
+          Duration.ofNanos(nanos[2] / changes));
     }
+  }
+
+  /** The client's time does not count: it is the same at each size, and would hide the growth. */
+  private static long serverNanos(DatagramSocket client, int type) throws IOException {
+    Record question = Record.newRecord(Name.fromString("web.service.consul."), type, DClass.IN);
+    byte[] query = Message.newQuery(question).toWire();
+    byte[] response = new byte[512];
+    long start = otherThreadsNanos();
+    client.send(new DatagramPacket(query, query.length));
+    client.receive(new DatagramPacket(response, response.length));
+    if (new Message(response).getSection(Section.ANSWER).isEmpty()) {
+      throw new IllegalStateException("the service has no instance");
+    }
+    return otherThreadsNanos() - start;
   }
 
   private static ServiceEntry entry(int number, int port) {
@@ -61,8 +94,10 @@ final class LargeService {
     return ServiceEntry.of(SampleFleet.instance(number).service("web").port(port).build(), node);
   }
 
-  private static long cpuNanos() {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    return Arrays.stream(threads.getAllThreadIds()).map(threads::getThreadCpuTime).sum();
+  private static long otherThreadsNanos() {
+    return Arrays.stream(THREADS.getAllThreadIds())
+        .filter(id -> id != Thread.currentThread().getId())
+        .map(THREADS::getThreadCpuTime)
+        .sum();
   }
 }
