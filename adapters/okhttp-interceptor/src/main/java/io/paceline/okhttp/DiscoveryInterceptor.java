@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -195,7 +194,8 @@ public final class DiscoveryInterceptor {
     Interceptor.Chain toInstance =
         ServerNameSockets.install(chain)
             .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
-            .withProxy(Proxy.NO_PROXY) // a proxy would resolve the service's name itself
+            .withProxy(null) // a fixed proxy would override the selector
+            .withProxySelector(new ServiceProxySelector(url.host(), chain))
             .withSocketFactory(new AttemptSockets(chain.getSocketFactory(), delivery::onNewSocket));
     while (true) {
       try {

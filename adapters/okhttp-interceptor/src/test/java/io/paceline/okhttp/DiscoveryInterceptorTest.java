@@ -11,9 +11,13 @@ import io.paceline.testing.fakes.InstanceServer;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import javax.net.ServerSocketFactory;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.Call;
 import okhttp3.Interceptor;
@@ -21,6 +25,8 @@ import okhttp3.OkHttpClient;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveryInterceptorTest extends AdapterContract {
   private OkHttpClient http =
@@ -115,6 +121,27 @@ class DiscoveryInterceptorTest extends AdapterContract {
                   default -> response("200 OK", request.line());
                 });
     assertThat(call()).isEqualTo("GET /end");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void only_a_redirect_to_another_host_uses_the_proxy(boolean isFixed) throws Exception {
+    String other = "http://127.0.0.1:1/other";
+    ScriptedHttpServer a = nearHttp("a");
+    a.respond(request -> response("303 See Other\r\nLocation: " + other, ""));
+    try (ScriptedHttpServer proxy =
+        new ScriptedHttpServer("proxy", "127.0.0.1", ServerSocketFactory.getDefault())) {
+      proxy.respond(request -> response("200 OK", request.line()));
+      InetSocketAddress address = InetSocketAddress.createUnresolved("127.0.0.1", proxy.port());
+      http =
+          isFixed
+              ? http.newBuilder().proxy(new Proxy(Proxy.Type.HTTP, address)).build()
+              : http.newBuilder().proxySelector(ProxySelector.of(address)).build();
+
+      assertThat(call()).isEqualTo("GET " + other);
+      assertThat(call()).isEqualTo("GET " + other);
+      assertThat(http.connectionPool().connectionCount()).as("both are reused").isEqualTo(2);
+    }
   }
 
   @Test
