@@ -24,6 +24,9 @@ final class InstanceLoad {
    * An instance that is avoided gets no calls that could clear it. But its samples age, until they
    * no longer rule out chance. Then it gets its turn again, and that call is a new sample.
    *
+   * In an overload all instances have the same cost, and so take turns. The calls of a faulty one
+   * would only make the queues of the working ones grow, until their calls time out too.
+   *
    * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */
 
@@ -88,6 +91,7 @@ final class InstanceLoad {
   private final RecentMean durations = new RecentMean();
   private volatile int outstanding;
   private volatile boolean isSilent;
+  private volatile boolean isUnreachable;
   private volatile long silentSinceNanos;
   private volatile double heldErrors;
   private volatile long heldSinceNanos;
@@ -107,6 +111,9 @@ final class InstanceLoad {
 
   /** Returns the relative cost of one more call; at least {@link Loads#IDLE}. */
   double cost(long nowNanos) {
+    if (baseline.isOverloaded()) {
+      return Loads.IDLE;
+    }
     double calls = 1 + outstanding + Math.rint(heldErrors(nowNanos));
     return calls * errorFactor() * durationFactor() * silenceFactor(nowNanos);
   }
@@ -172,6 +179,7 @@ final class InstanceLoad {
       }
       return Change.NONE;
     }
+    isUnreachable = outcome == CallOutcome.CONNECT_FAILURE;
     addSample(outcome, nowNanos - beganNanos, nowNanos);
     Change change = canEject ? judge(attempt, outcome, nowNanos) : Change.NONE;
     if (change == Change.EJECTED) {
@@ -189,13 +197,15 @@ final class InstanceLoad {
         };
     baseline.addOutcome(error, nowNanos);
     errors.add(error, baseline.age(), ServiceBaseline.WINDOW);
+    if (outcome == CallOutcome.NO_RESPONSE) {
+      baseline.addNoResponse(durationNanos);
+    }
     if (error > 0) {
       heldErrors = heldErrors(nowNanos) + 1;
       heldSinceNanos = nowNanos;
     } else {
-      double logarithm = ServiceBaseline.logOf(durationNanos);
-      baseline.addDuration(logarithm);
-      durations.add(logarithm, baseline.age(), ServiceBaseline.WINDOW);
+      baseline.addSuccess(durationNanos);
+      durations.add(ServiceBaseline.logOf(durationNanos), baseline.age(), ServiceBaseline.WINDOW);
     }
   }
 
@@ -216,6 +226,11 @@ final class InstanceLoad {
   /** Returns the time until the instance returns; 0 if it is not ejected. */
   synchronized long ejectionLeftNanos(long nowNanos) {
     return ejection.leftNanos(nowNanos);
+  }
+
+  /** Returns whether the last call could not connect. */
+  boolean isUnreachable() {
+    return isUnreachable;
   }
 
   /** Ends an ejection early. */

@@ -25,6 +25,7 @@ final class ServiceBaseline {
   final RecentMean durations = new RecentMean();
 
   // Written under the lock.
+  private final OverloadDetector overload = new OverloadDetector();
   private volatile double age;
   private volatile double meanNanos = RESOLUTION_NANOS;
   private volatile double longNanos = Double.POSITIVE_INFINITY;
@@ -67,6 +68,11 @@ final class ServiceBaseline {
     return longNanos;
   }
 
+  /** Returns whether no instance has room for the calls of another one. */
+  boolean isOverloaded() {
+    return overload.isOverloaded();
+  }
+
   /** Returns the most failures in a row after which an instance recently worked again. */
   synchronized long longestHarmlessRun() {
     return Math.round(longestRun);
@@ -85,11 +91,16 @@ final class ServiceBaseline {
     errors.add(error, age, WINDOW * instances);
   }
 
-  synchronized void addDuration(double logarithm) {
-    durations.add(logarithm, age, WINDOW * instances);
+  synchronized void addNoResponse(long durationNanos) {
+    overload.onNoResponse(durationNanos);
+  }
+
+  synchronized void addSuccess(long durationNanos) {
+    durations.add(logOf(durationNanos), age, WINDOW * instances);
     // The mean and the 98th percentile of a log-normal distribution.
     double variance = Math.abs(durations.variance());
     meanNanos = Math.exp(durations.mean() + variance / 2);
     longNanos = Math.exp(durations.mean() + 2 * Math.sqrt(variance));
+    overload.onSuccess(durationNanos, meanNanos, age);
   }
 }

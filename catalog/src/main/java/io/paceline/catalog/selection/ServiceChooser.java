@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -71,6 +72,9 @@ import org.slf4j.LoggerFactory;
  * unreachable, or as soon as the catalog shows that it was replaced or has recovered. While all
  * eligible instances are ejected, all are used, and the first success returns them all. A call
  * without a response also asks gossip to probe the instance's member.
+ *
+ * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
+ * instances that accept connections are used too, so that the others are not overwhelmed.
  *
  * <p>It fails over to linked datacenters: see {@link ServiceCatalog#lookup(String)}.
  *
@@ -129,15 +133,24 @@ public final class ServiceChooser {
    *
    * @param ejectionChanges the chooser's count at that moment
    * @param validNanos the time until the first ejected instance returns; 0 if none is ejected
+   * @param isOverloaded whether the service was overloaded at that moment
    */
   private record Observed(
-      Map<Identity, InstanceLoad> loads, long ejectionChanges, long atNanos, long validNanos) {
+      Map<Identity, InstanceLoad> loads,
+      long ejectionChanges,
+      long atNanos,
+      long validNanos,
+      boolean isOverloaded) {
     InstanceLoad load(ServiceEntry entry) {
       return requireNonNull(loads.get(Identity.of(entry)));
     }
 
     boolean isEjected(ServiceEntry entry) {
       return validNanos > 0 && load(entry).ejectionLeftNanos(atNanos) > 0;
+    }
+
+    boolean isEjectedAsUnreachable(ServiceEntry entry) {
+      return isEjected(entry) && load(entry).isUnreachable();
     }
   }
 
@@ -575,7 +588,8 @@ public final class ServiceChooser {
   private boolean isCurrent(Observed observed) {
     return observed.ejectionChanges == ejectionChanges.get()
         && (observed.validNanos == 0
-            || settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos);
+            || (settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos
+                && observed.isOverloaded == baseline.isOverloaded()));
   }
 
   /** Rebuilds the state. Only one thread does so at a time, so that no observations are lost. */
@@ -628,13 +642,25 @@ public final class ServiceChooser {
     }
   }
 
+  /**
+   * In an overload, the ejected instances get their turns back, because the others have no room for
+   * their calls. That is pointless for an unreachable one, whose calls are retried at the others.
+   * And they must not displace the working instances, as those of a preferred zone would.
+   */
+  private Shares shares(List<ServiceEntry> entries, SelectionContext context, Observed observed) {
+    Shares working = Selector.select(entries, policy, context, observed::isEjected);
+    if (!observed.isOverloaded || observed.validNanos == 0) {
+      return working;
+    }
+    Shares reachable = Selector.select(entries, policy, context, observed::isEjectedAsUnreachable);
+    return Set.copyOf(reachable.entries()).containsAll(working.entries()) ? reachable : working;
+  }
+
   private Selection select(
       Origin origin, Predicate<? super ServiceEntry> filter, Observed observed) {
     // Round trips are known by node name, which is unique only in the local datacenter.
     RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
-    Shares shares =
-        Selector.select(
-            origin.view.select(filter), policy, settings.context(roundTrips), observed::isEjected);
+    Shares shares = shares(origin.view.select(filter), settings.context(roundTrips), observed);
     long validUntil = shares.validUntilEpochMillis();
     if (observed.validNanos > 0) {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1;
@@ -663,7 +689,7 @@ public final class ServiceChooser {
         }
       }
     }
-    return new Observed(loads, changes, now, validNanos);
+    return new Observed(loads, changes, now, validNanos, baseline.isOverloaded());
   }
 
   /** Builds a chooser. Every setting has a default. Not thread-safe. */

@@ -58,8 +58,9 @@ public final class Strategy {
   /**
    * Returns a round robin in which an instance loses its turn to a better one. An instance is worse
    * if it has more outstanding calls, if it has stopped responding, or if it is clearly slower or
-   * has clearly more errors than the others. Without such evidence, this is {@link #roundRobin}. It
-   * knows only the calls that are reported; see {@link Chosen#begin}.
+   * has clearly more errors than the others. Without such evidence, or while all instances are
+   * overloaded, this is {@link #roundRobin}. It knows only the calls that are reported; see {@link
+   * Chosen#begin}.
    */
   public static Strategy leastLoaded() {
     return new Strategy((shares, turn, loads, now) -> cheapest(shares, turn, loads, now));

@@ -371,6 +371,68 @@ class ServiceChooserTest {
   }
 
   @Test
+  @Promise("B2")
+  void an_overload_gives_the_reachable_instances_their_turns_until_a_call_is_in_time() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    succeedAtA(chooser, 20, 10);
+    call(chooser, "b", Duration.ofMillis(900), NO_RESPONSE);
+    call(chooser, "c", CONNECT_FAILURE);
+    succeedAtA(chooser, 4, 400);
+    assertThat(choicesOf(chooser, "a")).isEqualTo(1_000);
+
+    succeedAtA(chooser, 1, 400);
+    assertThat(choicesOf(chooser, "a")).isEqualTo(500);
+    assertThat(choicesOf(chooser, "b")).isEqualTo(500);
+
+    succeedAtA(chooser, 1, 200);
+    assertThat(choicesOf(chooser, "a")).isEqualTo(1_000);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a tight timeout, 400, 900",
+    "a broken connection, 10, 5",
+    "a distant timeout, 10, 2000"
+  })
+  void slow_calls_are_no_overload_after(String cause, int usualMillis, int failedMillis) {
+    ServiceChooser chooser = chooserOf("a", "b");
+    succeedAtA(chooser, 20, usualMillis);
+    call(chooser, "b", Duration.ofMillis(failedMillis), NO_RESPONSE);
+    succeedAtA(chooser, 10, 400);
+
+    assertThat(choicesOf(chooser, "b")).as(cause).isZero();
+  }
+
+  @Test
+  void a_lasting_slowdown_becomes_usual_and_is_no_overload() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    succeedAtA(chooser, 20, 100);
+    succeedAtA(chooser, 10_000, 400);
+    call(chooser, "b", Duration.ofMillis(900), NO_RESPONSE);
+    succeedAtA(chooser, 10, 400);
+
+    assertThat(choicesOf(chooser, "b")).isZero();
+  }
+
+  @Test
+  void an_overload_does_not_move_all_calls_back_to_an_ejected_zone() {
+    catalog.put(on("a", it -> it.zone("far")));
+    catalog.put(on("b", it -> it.zone("near")));
+    ServiceChooser chooser = chooser().zone("near").build();
+    call(chooser, "b", Duration.ofMillis(10), SUCCESS);
+    call(chooser, "b", Duration.ofMillis(900), NO_RESPONSE);
+    succeedAtA(chooser, 5, 400);
+
+    assertThat(choicesOf(chooser, "b")).isZero();
+  }
+
+  private void succeedAtA(ServiceChooser chooser, int calls, int millis) {
+    for (int i = 0; i < calls; i++) {
+      call(chooser, "a", Duration.ofMillis(millis), SUCCESS);
+    }
+  }
+
+  @Test
   void the_turns_go_on_in_their_order_when_an_instance_is_ejected() {
     ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e");
     for (String[] pair : new String[][] {{"b", "c"}, {"d", "e"}, {"e", "a"}}) {

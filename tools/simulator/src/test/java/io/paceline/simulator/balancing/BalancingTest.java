@@ -65,6 +65,16 @@ class BalancingTest {
     assertThat(results.imbalance()).isLessThan(1.1);
   }
 
+  /** Avoiding the faulty instances throughout fails 1.2 to 1.6 times as many calls as round robin. */
+  @ParameterizedTest
+  @ValueSource(longs = {203, 314, 100_211})
+  void the_calls_of_faulty_instances_do_not_overwhelm_the_working_ones(long seed) {
+    Situation situation = Situation.random(seed);
+    CallResults results = CallSimulation.run(situation, PACELINE);
+
+    assertThat(results.failsMoreThan(CallSimulation.run(situation, ROUND_ROBIN))).isFalse();
+  }
+
   /** Erlang's loss formula gives 21.5 % for 10 workers and as much work as they can do. */
   @Test
   void a_simulated_instance_sheds_as_many_calls_as_queueing_theory_predicts() {
