@@ -105,13 +105,15 @@ public final class ServiceChooser {
   /**
    * The state derived from one view; replaced as a whole.
    *
+   * @param version of the snapshot
    * @param anywhere the freshness of all sources that could have the service
    * @param origin of the selected instances; null if there are none
-   * @param isKept whether they are from an earlier view
+   * @param isKept whether they are from an earlier view. Each snapshot may then show a crash
    * @param unfiltered the candidates for a call without a filter
    * @param byIdentity has each instance that was a candidate, so that its calls share their probes
    */
   private record State(
+      long version,
       ServiceView view,
       Freshness anywhere,
       @Nullable Origin origin,
@@ -580,7 +582,7 @@ public final class ServiceChooser {
     long validUntil = last.unfiltered.selection.validUntilEpochMillis();
     return (last.view == view || (last.view.isEmpty() && view.isEmpty()))
         && last.anywhere.equals(anywhere)
-        && (!last.isKept || requireNonNull(last.origin).isUnknownIn(snapshot))
+        && (!last.isKept || last.version == snapshot.version())
         && (validUntil == Long.MAX_VALUE || settings.clock.millis() < validUntil)
         && isCurrent(last.observed);
   }
@@ -616,7 +618,7 @@ public final class ServiceChooser {
     Map<Identity, Chosen> byIdentity = new ConcurrentHashMap<>();
     Candidates unfiltered = candidates(selection, byIdentity, observed);
     State renewed =
-        new State(shown.view, anywhere, origin, isKept, unfiltered, byIdentity, observed);
+        new State(snapshot.version(), shown.view, anywhere, origin, isKept, unfiltered, byIdentity, observed);
     if (last != null) {
       keepTurn(last.unfiltered.chosen, unfiltered.chosen);
     }

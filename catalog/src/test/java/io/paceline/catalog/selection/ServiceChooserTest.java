@@ -116,6 +116,22 @@ class ServiceChooserTest {
   }
 
   @Test
+  void a_kept_instance_is_dropped_when_its_member_crashes_later() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    assertThat(chooser.selection().size()).isEqualTo(3);
+    catalog.crash("a");
+    catalog.deregister("b");
+    catalog.deregister("c");
+    assertThat(nodes(chooser.selection().entries())).containsExactly("b", "c");
+
+    // The service is already unknown, so its freshness does not change.
+    catalog.builder.putNode(on("b").node().toBuilder().crashed(true).build());
+    catalog.source.publish(catalog.builder.snapshot());
+
+    assertThat(nodes(chooser.selection().entries())).containsExactly("c");
+  }
+
+  @Test
   void an_unchanged_catalog_makes_no_new_selection() {
     catalog.put(on("a"));
     ServiceChooser chooser = chooser().build();
