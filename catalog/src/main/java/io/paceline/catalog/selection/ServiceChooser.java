@@ -618,7 +618,15 @@ public final class ServiceChooser {
     Map<Identity, Chosen> byIdentity = new ConcurrentHashMap<>();
     Candidates unfiltered = candidates(selection, byIdentity, observed);
     State renewed =
-        new State(snapshot.version(), shown.view, anywhere, origin, isKept, unfiltered, byIdentity, observed);
+        new State(
+            snapshot.version(),
+            shown.view,
+            anywhere,
+            origin,
+            isKept,
+            unfiltered,
+            byIdentity,
+            observed);
     if (last != null) {
       keepTurn(last.unfiltered.chosen, unfiltered.chosen);
     }

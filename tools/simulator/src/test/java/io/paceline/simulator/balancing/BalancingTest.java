@@ -65,7 +65,9 @@ class BalancingTest {
     assertThat(results.imbalance()).isLessThan(1.1);
   }
 
-  /** Avoiding the faulty instances throughout fails 1.2 to 1.6 times as many calls as round robin. */
+  /**
+   * Avoiding the faulty instances throughout fails 1.2 to 1.6 times as many calls as round robin.
+   */
   @ParameterizedTest
   @ValueSource(longs = {203, 314, 100_211})
   void the_calls_of_faulty_instances_do_not_overwhelm_the_working_ones(long seed) {
