@@ -29,9 +29,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -71,6 +72,9 @@ import org.slf4j.LoggerFactory;
  * eligible instances are ejected, all are used, and the first success returns them all. A call
  * without a response also asks gossip to probe the instance's member.
  *
+ * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
+ * instances that accept connections are used too, so that the others are not overwhelmed.
+ *
  * <p>It fails over to linked datacenters: see {@link ServiceCatalog#lookup(String)}.
  *
  * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
@@ -100,12 +104,14 @@ public final class ServiceChooser {
   /**
    * The state derived from one view; replaced as a whole.
    *
+   * @param version of the snapshot
    * @param anywhere the freshness of all sources that could have the service
    * @param origin of the selected instances; null if there are none
-   * @param isKept whether they are from an earlier view
+   * @param isKept whether they are from an earlier view. Each snapshot may then show a crash
    * @param unfiltered the candidates for a call without a filter
    */
   private record State(
+      long version,
       ServiceView view,
       Freshness anywhere,
       @Nullable Origin origin,
@@ -127,16 +133,18 @@ public final class ServiceChooser {
    * @param all one for each entry of the view, in the same order
    * @param ejectionChanges the chooser's count at that moment
    * @param validNanos the time until the first ejected instance returns; 0 if none is ejected
+   * @param isOverloaded whether the service was overloaded at that moment
    */
   private record Observed(
       List<Chosen> all,
-      Set<Identity> ejected,
+      Map<Identity, InstanceLoad> ejected,
       long ejectionChanges,
       long atNanos,
-      long validNanos) {
+      long validNanos,
+      boolean isOverloaded) {
 
     boolean isEjected(ServiceEntry entry) {
-      return !ejected.isEmpty() && ejected.contains(Identity.of(entry));
+      return !ejected.isEmpty() && ejected.containsKey(Identity.of(entry));
     }
 
     /** The near and the far instances are each in the view's order, so this takes two passes. */
@@ -151,6 +159,11 @@ public final class ServiceChooser {
         }
       }
       return new Candidates(selection, chosen);
+    }
+
+    boolean isEjectedAsUnreachable(ServiceEntry entry) {
+      InstanceLoad load = ejected.get(Identity.of(entry));
+      return load != null && load.isUnreachable();
     }
   }
 
@@ -568,7 +581,7 @@ public final class ServiceChooser {
     long validUntil = last.unfiltered.selection.validUntilEpochMillis();
     return (last.view == view || (last.view.isEmpty() && view.isEmpty()))
         && last.anywhere.equals(anywhere)
-        && (!last.isKept || requireNonNull(last.origin).isUnknownIn(snapshot))
+        && (!last.isKept || last.version == snapshot.version())
         && (validUntil == Long.MAX_VALUE || settings.clock.millis() < validUntil)
         && isCurrent(last.observed);
   }
@@ -576,7 +589,8 @@ public final class ServiceChooser {
   private boolean isCurrent(Observed observed) {
     return observed.ejectionChanges == ejectionChanges.get()
         && (observed.validNanos == 0
-            || settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos);
+            || (settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos
+                && observed.isOverloaded == baseline.isOverloaded()));
   }
 
   /** Rebuilds the state. Only one thread does so at a time, so that no observations are lost. */
@@ -601,7 +615,8 @@ public final class ServiceChooser {
       selection = selection.withFreshness(anywhere);
     }
     Candidates unfiltered = observed.candidates(selection);
-    State renewed = new State(shown.view, anywhere, origin, isKept, unfiltered, observed);
+    State renewed =
+        new State(snapshot.version(), shown.view, anywhere, origin, isKept, unfiltered, observed);
     if (last != null) {
       keepTurn(last.unfiltered.chosen, unfiltered.chosen);
     }
@@ -627,13 +642,25 @@ public final class ServiceChooser {
     }
   }
 
+  /**
+   * In an overload, the ejected instances get their turns back, because the others have no room for
+   * their calls. That is pointless for an unreachable one, whose calls are retried at the others.
+   * And they must not displace the working instances, as those of a preferred zone would.
+   */
+  private Shares shares(List<ServiceEntry> entries, SelectionContext context, Observed observed) {
+    Shares working = Selector.select(entries, policy, context, observed::isEjected);
+    if (!observed.isOverloaded || observed.validNanos == 0) {
+      return working;
+    }
+    Shares reachable = Selector.select(entries, policy, context, observed::isEjectedAsUnreachable);
+    return Set.copyOf(reachable.entries()).containsAll(working.entries()) ? reachable : working;
+  }
+
   private Selection select(
       Origin origin, Predicate<? super ServiceEntry> filter, Observed observed) {
     // Round trips are known by node name, which is unique only in the local datacenter.
     RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
-    Shares shares =
-        Selector.select(
-            origin.view.select(filter), policy, settings.context(roundTrips), observed::isEjected);
+    Shares shares = shares(origin.view.select(filter), settings.context(roundTrips), observed);
     long validUntil = shares.validUntilEpochMillis();
     if (observed.validNanos > 0) {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1;
@@ -654,7 +681,7 @@ public final class ServiceChooser {
     // Around an ejection, all hosts are probed again: instances may share the one that has failed.
     boolean keepsProbes = last != null && isCurrent(last.observed);
     List<Chosen> all = new ArrayList<>(view.entries().size());
-    Set<Identity> ejected = new HashSet<>();
+    Map<Identity, InstanceLoad> ejected = new HashMap<>();
     long validNanos = 0;
     int at = 0;
     for (ServiceEntry entry : view.entries()) {
@@ -668,11 +695,11 @@ public final class ServiceChooser {
       all.add(chosen);
       long left = chosen.load().ejectionLeftNanos(now);
       if (left > 0) {
-        ejected.add(Identity.of(entry));
+        ejected.put(Identity.of(entry), chosen.load());
         validNanos = validNanos == 0 ? left : Math.min(validNanos, left);
       }
     }
-    return new Observed(all, ejected, changes, now, validNanos);
+    return new Observed(all, ejected, changes, now, validNanos, baseline.isOverloaded());
   }
 
   @SuppressWarnings("ReferenceEquality") // most entries are shared, and need not be read
