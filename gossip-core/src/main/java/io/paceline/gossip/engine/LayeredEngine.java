@@ -257,6 +257,11 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
+  public void onStreamTooLarge(long nowNanos) {
+    input(nowNanos, () -> catalog.onStreamTooLarge(nowNanos));
+  }
+
+  @Override
   public void onSendFailed(long nowNanos, PeerAddress to) {
     input(nowNanos, () -> swim.onSendFailed(nowNanos, to));
   }

@@ -150,7 +150,7 @@ final class AntiEntropy {
    * fit.
    */
   void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
-    refused.onRequested(nowNanos, theirs.get(0).owner());
+    refused.onRequested(nowNanos, theirs.get(0));
     List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
     transmitter.send(peer, new Request(localName, ours));
   }
@@ -328,7 +328,7 @@ final class AntiEntropy {
     }
     List<LogBlock> blocks = new ArrayList<>();
     // One message: the streams of a whole catalog would exceed the memory of both sides.
-    long bytesLeft = CatalogLimits.STREAM_BYTES - BlockPacker.HEAD_BYTES;
+    long bytesLeft = CatalogLimits.PAGE_BYTES - BlockPacker.HEAD_BYTES;
     for (LogState theirs : request.logs()) {
       OwnerLog log = replicas.log(theirs.owner());
       if (log != null && isUseful(log, theirs)) {

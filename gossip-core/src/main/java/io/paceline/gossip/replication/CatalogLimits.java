@@ -41,11 +41,17 @@ final class CatalogLimits {
   /** How many datagrams a response may take. A larger one is sent on a stream. */
   static final int PACKETS_PER_ANSWER = 4;
 
-  /**
-   * The size of a message on a stream, and of the response to a request, unless a single log is
-   * larger.
-   */
+  /** The size of a message on a stream, unless a single log is larger. */
   static final int STREAM_BYTES = 1 << 20;
+
+  /**
+   * The size of the response to a request, unless a single log is larger. A member can decompress
+   * about a fortieth of its heap, so this suits a heap of 16 MiB.
+   */
+  static final int PAGE_BYTES = 384 << 10;
+
+  /** How many responses with the same first log must be too large before that log is rejected. */
+  static final int OVERSIZED_RESPONSES = 5;
 
   /** The limit on response bytes per second. The next digest fetches whatever exceeds it. */
   static final int ANSWER_BYTES = 32 << 20;

@@ -409,6 +409,12 @@ public final class CatalogProtocol {
 
   // Transitions: messages.
 
+  /** Handles a message that did not fit into memory, and that may have been a requested log. */
+  public void onStreamTooLarge(long nowNanos) {
+    refused.onResponseTooLarge(nowNanos, peers);
+    catchUp.onProgress(nowNanos);
+  }
+
   private void onMessage(long nowNanos, @Nullable PeerAddress from, CatalogMessage message) {
     if (message instanceof Blocks blocks) {
       blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);

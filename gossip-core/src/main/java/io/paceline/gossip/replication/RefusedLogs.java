@@ -60,6 +60,12 @@ final class RefusedLogs {
    */
   private final Set<String> unnamed = new HashSet<>(); // looked up only
 
+  /** For each owner, the responses that were too large since its log was last merged. */
+  private final Map<String, Integer> oversized = new HashMap<>(); // looked up only
+
+  /** The first log of the last request, until it is merged or its response was too large. */
+  private @Nullable LogState requested;
+
   /** The number of services in all refusals. */
   private int services;
 
@@ -80,14 +86,7 @@ final class RefusedLogs {
   void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable OwnerLog held) {
     String name = owner.name();
     LogState state = LogState.of(block);
-    Refusal before = byOwner.get(name);
-    Refusal refusal =
-        new Refusal(
-            before != null && before.state.isAheadOf(state) ? before.state : state,
-            nowNanos + CatalogLimits.REFUSAL_NANOS,
-            before != null ? before.freshness : Cause.LIMIT.partial(nowNanos, REASON),
-            before != null ? before.services : new TreeSet<>(Names.ORDER));
-    byOwner.put(name, refusal);
+    Refusal refusal = refuse(nowNanos, state);
     if (block.whole()) {
       long expiresAtNanos = nowNanos + CatalogLimits.FUTILE_REFUSAL_NANOS;
       attempts.put(name, new Attempt(state, replicas.availableBytes(), expiresAtNanos));
@@ -98,10 +97,54 @@ final class RefusedLogs {
       if (services > known) {
         view.showRefused(name, refusal.services, refusal.freshness);
       }
-      if (!named && unnamed.add(name) && unnamed.size() == 1) {
-        view.limitedFreshness(Cause.LIMIT.partial(nowNanos, REASON));
+      if (!named) {
+        markUnnamed(nowNanos, name);
       }
     }
+    warn(owner);
+  }
+
+  /**
+   * Rejects a log that cannot even be received. Only the first log of a request can make its
+   * response larger than a page. A single response proves nothing, because the dropped message may
+   * have been another one, or other streams may have held the memory.
+   */
+  void onResponseTooLarge(long nowNanos, PeerTable peers) {
+    LogState state = requested;
+    if (state == null) {
+      return;
+    }
+    requested = null;
+    CatalogPeer owner = peers.capable(state.owner());
+    if (owner != null
+        && !contains(state.owner())
+        && oversized.merge(state.owner(), 1, Integer::sum) >= CatalogLimits.OVERSIZED_RESPONSES) {
+      refuse(nowNanos, state);
+      markUnnamed(nowNanos, state.owner());
+      warn(owner);
+    }
+  }
+
+  private Refusal refuse(long nowNanos, LogState state) {
+    Refusal before = byOwner.get(state.owner());
+    Refusal refusal =
+        new Refusal(
+            before != null && before.state.isAheadOf(state) ? before.state : state,
+            nowNanos + CatalogLimits.REFUSAL_NANOS,
+            before != null ? before.freshness : Cause.LIMIT.partial(nowNanos, REASON),
+            before != null ? before.services : new TreeSet<>(Names.ORDER));
+    byOwner.put(state.owner(), refusal);
+    return refusal;
+  }
+
+  private void markUnnamed(long nowNanos, String owner) {
+    if (unnamed.add(owner) && unnamed.size() == 1) {
+      view.limitedFreshness(Cause.LIMIT.partial(nowNanos, REASON));
+    }
+  }
+
+  private void warn(CatalogPeer owner) {
+    String name = owner.name();
     outbox.limitReached(
         owner,
         "rejected services of %s; %s stale until they fit"
@@ -145,14 +188,21 @@ final class RefusedLogs {
   }
 
   /** Starts the back-off again, because the response may be too large to be received at all. */
-  void onRequested(long nowNanos, String owner) {
+  void onRequested(long nowNanos, LogState first) {
+    requested = first;
     long retryAtNanos = nowNanos + CatalogLimits.REFUSAL_NANOS;
     byOwner.computeIfPresent(
-        owner,
+        first.owner(),
         (name, last) -> new Refusal(last.state, retryAtNanos, last.freshness, last.services));
   }
 
   void onMerged(OwnerLog log) {
+    if (requested != null
+        && requested.owner().equals(log.owner())
+        && !requested.isAheadOf(LogState.of(log))) {
+      requested = null;
+      oversized.remove(log.owner());
+    }
     Refusal refusal = byOwner.get(log.owner());
     if (refusal != null
         && (!refusal.state.isAheadOf(LogState.of(log))
@@ -167,6 +217,7 @@ final class RefusedLogs {
    */
   void forget(String owner) {
     attempts.remove(owner);
+    oversized.remove(owner);
     Refusal refusal = byOwner.remove(owner);
     if (refusal != null) {
       services -= refusal.services.size();

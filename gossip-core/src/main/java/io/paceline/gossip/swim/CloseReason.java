@@ -10,6 +10,7 @@ public enum CloseReason {
   /** The stream took longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),
   MALFORMED("unreadable response; check that both members have the same key"),
+  TOO_LARGE("the response is too large for this member"),
   IO_ERROR("connection broke");
 
   private final String text;

@@ -205,7 +205,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     boolean held = hold(bytes);
     if (!held) {
       shared.faults().count("stream closed: too little memory to receive it", peer, "");
-      closeFor(ctx, CloseReason.IO_ERROR);
+      closeFor(ctx, CloseReason.TOO_LARGE);
     }
     return held;
   }
@@ -231,7 +231,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private void onMalformed(ChannelHandlerContext ctx, WireFormatException problem) {
     complete = true;
     release();
-    reason = CloseReason.MALFORMED;
+    boolean isTooLarge = problem.reason() == WireFormatException.Reason.TOO_LARGE;
+    reason = isTooLarge && !id.outgoing() ? CloseReason.TOO_LARGE : CloseReason.MALFORMED;
     String text = String.valueOf(problem.getMessage());
     shared.faults().count(malformed(problem.reason()), peer, text);
     if (id.outgoing() || problem.reason() == WireFormatException.Reason.BAD_LABEL) {

@@ -131,6 +131,8 @@ final class PeerStreams implements PeerStream.Listener {
           kept.remove(id);
           if (open.remove(id) != null) {
             engine.onStreamClosed(nowNanos, id, reason);
+          } else if (reason == CloseReason.TOO_LARGE && !id.outgoing()) {
+            engine.onStreamTooLarge(nowNanos);
           }
         });
   }

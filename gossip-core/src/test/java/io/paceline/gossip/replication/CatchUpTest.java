@@ -67,6 +67,28 @@ class CatchUpTest {
     assertThat(joiner.catalog.isCatchingUp()).isTrue();
   }
 
+  @Test
+  void logs_that_are_too_large_to_receive_are_rejected_until_they_fit() {
+    Node joiner = join();
+    cluster.streamBytesMax = 0;
+    for (int i = 0; i < 100 && joiner.catalog.isCatchingUp(); i++) {
+      long sent = pagesSent();
+      cluster.runUntil(unused -> pagesSent() > sent, LONG);
+      joiner.catalog.onStreamTooLarge(cluster.now());
+    }
+    assertThat(joiner.catalog.isCatchingUp()).isFalse();
+    assertThat(joiner.catalog.rejectedFreshness().isCurrent()).isFalse();
+
+    long before = pagesSent();
+    cluster.runFor(Duration.ofMinutes(1));
+    assertThat(pagesSent() - before).isLessThanOrEqualTo(2 * OWNERS);
+
+    cluster.streamBytesMax = Integer.MAX_VALUE;
+    cluster.runFor(Duration.ofSeconds(40));
+    assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
+    assertThat(joiner.catalog.rejectedFreshness().isCurrent()).isTrue();
+  }
+
   private Node join() {
     for (int n = 1; n <= OWNERS; n++) {
       Node owner = cluster.start("n" + n, 0);
