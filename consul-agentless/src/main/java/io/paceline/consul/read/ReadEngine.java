@@ -328,11 +328,12 @@ final class ReadEngine {
     ServerKind kind = servers.kind();
     if (contact == null || !started) {
       Cause cause = monitor.isOutage() ? Cause.UNAVAILABLE : Cause.NOT_LOADED;
-      publisher.publish(cause.unknown(kind.noResponse()));
+      publisher.publish(cause.unknown(monitor.failureReason()));
     } else {
       publisher.publish(
           monitor.corrected(
-              contact.freshness(servers.nanoTime(), config.maxStale(), kind, kind.noResponse())));
+              contact.freshness(
+                  servers.nanoTime(), config.maxStale(), kind, monitor.failureReason())));
     }
   }
 

@@ -8,6 +8,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.status.ConsulException;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,8 +48,10 @@ public final class ServerMonitor {
   private @Nullable LeaderContact contact;
   private boolean inContact;
   private boolean outage;
+  private boolean denied; // in the latest round
   private long recentFailureUntilNanos;
   private int failures;
+  private String failureReason;
 
   /** Selects a server. The listener is called after each round of probes. */
   public ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
@@ -60,6 +63,7 @@ public final class ServerMonitor {
     this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
     this.nextRound = new Alarm(servers.driver(), this::probe);
     this.selected = servers.pick(null);
+    this.failureReason = servers.kind().noResponse();
   }
 
   static Duration interval(Duration maxStale) {
@@ -91,6 +95,11 @@ public final class ServerMonitor {
    */
   boolean isOutage() {
     return outage;
+  }
+
+  /** Returns why no server is known to be current. Servers deny a probe with an invalid token. */
+  String failureReason() {
+    return failureReason;
   }
 
   /** Returns whether a selected server failed or restarted within the last three intervals. */
@@ -130,6 +139,7 @@ public final class ServerMonitor {
 
   /** Starts a round of probes. Each round schedules the next one. */
   public void probe() {
+    denied = false;
     round = probeOrReplace(selected);
     round.onResult(this::onRound, failure -> onRound(false));
   }
@@ -137,6 +147,7 @@ public final class ServerMonitor {
   private void onRound(boolean found) {
     inContact = found;
     outage = !found;
+    failureReason = outage && denied ? servers.kind().denied() : servers.kind().noResponse();
     if (contact != null && contact.leaderKnown()) {
       grace.onLeader(contact.atNanos() - contact.lag().toNanos());
     }
@@ -226,6 +237,7 @@ public final class ServerMonitor {
                     LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE)))
         .recover(
             e -> {
+              denied |= e.kind() == ConsulException.Kind.DENIED;
               log.debug(
                   "could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());
               return Pending.of(Optional.empty());

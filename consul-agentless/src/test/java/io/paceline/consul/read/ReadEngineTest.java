@@ -58,6 +58,14 @@ final class ReadEngineTest {
   }
 
   @Test
+  void invalid_token_is_not_reported_as_a_missing_response() {
+    consul.setToken("valid", "");
+    reader = new ReadingProcess(consul, ConsulToken.of("deleted"), ConsulCatalogConfig.DEFAULT);
+    reader.pass(5);
+    assertThat(reader.catalog.snapshot().sourceFreshness().reason()).contains("ACLs");
+  }
+
+  @Test
   void service_is_unknown_until_it_was_read() {
     assertThat(reader.shown("other").isUnknown()).isTrue();
 
