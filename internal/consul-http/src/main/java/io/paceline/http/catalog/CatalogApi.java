@@ -144,7 +144,7 @@ public final class CatalogApi {
           .computeIfAbsent(entry.instance().service(), name -> new TreeSet<>())
           .addAll(entry.instance().tags());
     }
-    return read.reply(tagsByService);
+    return read.replyOfAllServices(tagsByService);
   }
 
   HttpReply service(HttpCall call) {

@@ -7,6 +7,8 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
@@ -258,7 +260,7 @@ public final class CatalogRead {
    */
   HttpReply replyOfNamed(List<ServiceEntry> shown, List<?> body) {
     if (call.parameters("service").isEmpty()) {
-      return reply(body);
+      return replyOfAllServices(body);
     }
     Freshness all = Freshness.CURRENT;
     for (String service : call.parameters("service")) {
@@ -276,14 +278,31 @@ public final class CatalogRead {
    * unknown one is not, because a client takes all that it lacks for absent.
    */
   public HttpReply reply(@Nullable Object body) {
+    return replyOfList(body, catalog.freshness());
+  }
+
+  /**
+   * Returns a response that covers all services. It is also stale while one of them exceeds a
+   * limit, because other members then have a longer list.
+   */
+  public HttpReply replyOfAllServices(Object body) {
+    return replyOfList(
+        body,
+        Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+            .map(ServiceView::freshness)
+            .filter(one -> one.isStale() && Cause.LIMIT.explains(one))
+            .reduce(catalog.freshness(), Freshness::and));
+  }
+
+  private HttpReply replyOfList(@Nullable Object body, Freshness freshness) {
     boolean empty =
         body == null
             || (body instanceof Collection<?> list && list.isEmpty())
             || (body instanceof Map<?, ?> map && map.isEmpty());
-    if (empty || catalog.freshness().isUnknown()) {
-      requireCurrent(catalog.freshness());
+    if (empty || freshness.isUnknown()) {
+      requireCurrent(freshness);
     }
-    return reply(body, catalog.freshness());
+    return reply(body, freshness);
   }
 
   /** Adds the headers of a catalog read; {@link BlockingQueries} adds the index. */

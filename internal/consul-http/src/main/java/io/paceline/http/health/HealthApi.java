@@ -170,7 +170,7 @@ public final class HealthApi {
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     String state = call.rest();
-    return read.reply(
+    return read.replyOfAllServices(
         shown.ofNodes(read.nodes(), read.catalog()).stream()
             .filter(check -> state.equals("any") || check.status().equals(state))
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))

@@ -116,6 +116,19 @@ class UnknownReadsTest {
   }
 
   @Test
+  void lists_of_all_services_are_not_current_while_one_exceeds_a_limit() {
+    SnapshotBuilder builder = new SnapshotBuilder();
+    builder.freshness("db", Cause.LIMIT.partial(0, "no room"));
+    MemorySource source = new MemorySource();
+    source.publish(builder.snapshot());
+    try (CatalogFront front = CatalogFront.open(source);
+        TestAgent full = new TestAgent("self", node -> front)) {
+      assertThat(full.get("/v1/catalog/services?consistent").body().utf8()).contains("no room");
+      assertThat(full.get("/v1/health/state/any?consistent").body().utf8()).contains("no room");
+    }
+  }
+
+  @Test
   void known_instances_are_served_and_marked_with_their_age() {
     assertThat(get("health/service/web").headers())
         .containsEntry("X-Consul-Knownleader", "true")
