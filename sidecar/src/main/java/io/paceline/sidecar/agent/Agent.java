@@ -113,7 +113,8 @@ public final class Agent implements AutoCloseable {
       }
       files = parts.add(new AgentFiles(options, defined));
       metricsApi =
-          new MetricsApi(paceline.node(), paceline.catalog(), this::otherMetrics, pods::isLoading);
+          new MetricsApi(
+              paceline.node(), paceline.catalog(), this::otherMetrics, this::startupWait);
       liveness = liveness();
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
@@ -282,6 +283,13 @@ public final class Agent implements AutoCloseable {
     return metrics;
   }
 
+  private Optional<String> startupWait() {
+    if (pods.isLoading()) {
+      return Optional.of("the list of this node's pods from the API server");
+    }
+    return files.hasStarted() ? Optional.empty() : Optional.of("the services of --service-dir");
+  }
+
   /** Returns what an operator has to correct at this agent. */
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
@@ -344,7 +352,7 @@ public final class Agent implements AutoCloseable {
    */
   public void awaitReady(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!(files.hasStarted() && metricsApi.isReady()) && deadline - System.nanoTime() > 0) {
+    while (!metricsApi.isReady() && deadline - System.nanoTime() > 0) {
       Thread.sleep(20);
     }
   }

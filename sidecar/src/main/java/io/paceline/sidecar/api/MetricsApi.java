@@ -11,9 +11,9 @@ import io.paceline.http.routing.Router;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,20 +33,20 @@ public final class MetricsApi {
   private final GossipNode node;
   private final ServiceCatalog catalog;
   private final Supplier<List<Metric>> others;
-  private final BooleanSupplier loadingPods;
+  private final Supplier<Optional<String>> startupWait;
 
   /**
    * Shows the metrics of the node, and those of the other components.
    *
    * @param catalog the one that clients read, with all its sources
-   * @param loadingPods whether the pods of the Kubernetes node have yet to be read
+   * @param startupWait names a source of the agent's own services that has yet to be read
    */
   public MetricsApi(
       GossipNode node,
       ServiceCatalog catalog,
       Supplier<List<Metric>> others,
-      BooleanSupplier loadingPods) {
-    this.loadingPods = loadingPods;
+      Supplier<Optional<String>> startupWait) {
+    this.startupWait = startupWait;
     this.node = node;
     this.catalog = catalog;
     this.others = others;
@@ -73,8 +73,9 @@ public final class MetricsApi {
 
   /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
-    if (loadingPods.getAsBoolean()) {
-      return HttpReply.text(503, "waiting for the list of this node's pods from the API server\n");
+    Optional<String> awaited = startupWait.get();
+    if (awaited.isPresent()) {
+      return HttpReply.text(503, "waiting for " + awaited.get() + "\n");
     }
     Freshness freshness = catalog.snapshot().sourceFreshness();
     if (!freshness.isUnknown() && !node.wan().isReady()) {

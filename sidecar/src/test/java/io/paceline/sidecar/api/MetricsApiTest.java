@@ -16,6 +16,7 @@ import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MetricsApiTest {
@@ -65,7 +66,7 @@ class MetricsApiTest {
 
   private static HttpReply get(GossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
-    new MetricsApi(node, node.catalog(), List::of, () -> false).addTo(routes);
+    new MetricsApi(node, node.catalog(), List::of, Optional::empty).addTo(routes);
     HttpCaller caller =
         new HttpCaller(
             Map.of("Accept", accept)::get, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
