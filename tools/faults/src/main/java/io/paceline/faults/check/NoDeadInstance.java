@@ -152,12 +152,13 @@ final class NoDeadInstance implements Guarantee {
 
     /**
      * Returns when the owner's session must have ended, if nothing else can reveal a death at this
-     * time, and otherwise 0. A new leader of Consul starts the TTL of each session again.
+     * time, and otherwise 0. That is so if the owner goes down before its report is due. A new
+     * leader of Consul starts the TTL of each session again.
      */
-    private long sessionEnd(long deadMillis) {
+    private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
           .filter(down -> down.kind() == Outage.Kind.DOWN && needsSessionEnd(down))
-          .filter(down -> down.atMillis() <= deadMillis && deadMillis < down.untilMillis())
+          .filter(down -> down.atMillis() <= reportedMillis && deadMillis < down.untilMillis())
           .mapToLong(
               down ->
                   truth.deadline(
@@ -207,7 +208,9 @@ final class NoDeadInstance implements Guarantee {
               host,
               instance.owner());
       long deadlineMillis =
-          Math.max(reportedMillis, host.equals(instance.owner()) ? 0 : sessionEnd(deadMillis));
+          Math.max(
+              reportedMillis,
+              host.equals(instance.owner()) ? 0 : sessionEnd(deadMillis, reportedMillis));
       String reason =
           "%s at %s, and the bound expired at %s"
               .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));

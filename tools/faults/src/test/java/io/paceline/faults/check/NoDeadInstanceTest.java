@@ -139,6 +139,19 @@ class NoDeadInstanceTest {
   }
 
   @Test
+  void the_session_also_decides_about_an_end_that_the_owner_had_no_time_to_report() {
+    Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
+    for (String member : List.of("owner", "third")) {
+      history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
+      history.outage(40, 200, member, Outage.Kind.DOWN);
+    }
+    history.change(39, WEB, Changed.State.DEAD).answers(PEER, SHOWN, 60);
+    history.answers(consul, SHOWN, 99, 100);
+
+    assertThat(history.violations(guarantee)).containsExactly(60, 100);
+  }
+
+  @Test
   void a_reader_that_died_with_the_owner_waits_for_its_session_after_an_outage_of_consul() {
     for (String member : List.of("owner", "third")) {
       history.add(new Watching(0, new Observer(member, "paris", Observer.Api.DNS), List.of()));
