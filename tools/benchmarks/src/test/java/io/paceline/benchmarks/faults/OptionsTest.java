@@ -25,6 +25,6 @@ class OptionsTest {
   @Test
   void the_last_of_repeated_options_applies() {
     Options options = Options.parse("--jar=j", "--serf=s", "--results=a", "--results=b");
-    assertThat(options.logs()).isEqualTo(Path.of("b.logs"));
+    assertThat(options.logs()).isEqualTo(Path.of("b.logs").toAbsolutePath());
   }
 }
