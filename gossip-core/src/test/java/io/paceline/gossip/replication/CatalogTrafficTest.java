@@ -84,6 +84,7 @@ class CatalogTrafficTest {
     cluster.runFor(Duration.ofSeconds(30));
     Node joiner = cluster.start("joiner", 0);
     cluster.announce(joiner);
+    joiner.catalog.catchUp(cluster.now()); // as the engine does when it joins
     Duration took = cluster.runUntil(c -> joiner.showing() == 10_000, Duration.ofSeconds(3));
     log.info("a joiner shows 10,000 services of 10 owners after {}", took);
     assertThat(took).isLessThan(Duration.ofMillis(100));
