@@ -32,8 +32,8 @@ class FirstStepsIT {
   void agent_without_seeds_logs_how_to_join_it() {
     agent.awaitLog("'paceline join " + agent.gossip() + "'");
     try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
-      String nobody = "127.0.0.1:1";
-      assertThat(second.cli("join", nobody, agent.gossip()).out()).contains("joined through");
+      String closedPort = "127.0.0.1:1";
+      assertThat(second.cli("join", closedPort, agent.gossip()).out()).contains("joined through");
       await().until(() -> run("members").out().contains("second"));
     }
   }
