@@ -80,9 +80,9 @@ data:
                 periodSeconds: 2
                 timeoutSeconds: 20
                 failureThreshold: 60
-              # Runs as soon as the pod terminates, while the application still serves.
+              # Runs as soon as the pod terminates, while the application still serves. The drain ends with this agent.
               lifecycle:
-                preStop: {exec: {command: [paceline, drain, --all]}}
+                preStop: {exec: {command: [paceline, drain, --all, --stop-time=24h]}}
               resources: {"limits":{"memory":"192Mi"},"requests":{"cpu":"20m","memory":"96Mi"}}
               securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"runAsNonRoot":true,"runAsUser":65532,"seccompProfile":{"type":"RuntimeDefault"}}
               volumeMounts:

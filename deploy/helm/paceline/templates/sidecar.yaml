@@ -40,9 +40,9 @@ data:
                 periodSeconds: 2
                 timeoutSeconds: 20
                 failureThreshold: 60
-              # Runs as soon as the pod terminates, while the application still serves.
+              # Runs as soon as the pod terminates, while the application still serves. The drain ends with this agent.
               lifecycle:
-                preStop: {exec: {command: [paceline, drain, --all]}}
+                preStop: {exec: {command: [paceline, drain, --all, --stop-time=24h]}}
               resources: {{ toJson $.Values.sidecar.resources }}
               {{- include "paceline.restricted" $ | nindent 14 }}
               volumeMounts:
