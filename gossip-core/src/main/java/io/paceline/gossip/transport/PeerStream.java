@@ -158,12 +158,15 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Classifies a failure to connect. Only the message distinguishes a refusal from other errors. If
-   * the system translates it, the refusal counts as a failure of unknown cause, from which the
-   * engine concludes nothing.
+   * Classifies a failure to connect. Only the message distinguishes a refusal from other errors.
+   * Linux translates that message, but Netty's epoll transport adds the error number. Without the
+   * number, a translated refusal is a failure of unknown cause, from which the engine concludes
+   * nothing.
    */
-  private static CloseReason connectFailure(Throwable cause) {
-    return String.valueOf(cause.getMessage()).contains("Connection refused")
+  static CloseReason connectFailure(Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    return message.contains("Connection refused")
+            || message.contains("error(-" + PacketSender.ECONNREFUSED + ")")
         ? CloseReason.REFUSED
         : CloseReason.CONNECT_FAILED;
   }

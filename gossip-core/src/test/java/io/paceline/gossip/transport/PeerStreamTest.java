@@ -27,6 +27,7 @@ import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -269,6 +270,17 @@ final class PeerStreamTest {
     driver.act(() -> driver.engine.out.openStream(OUTGOING, closedPort, ping(1)));
 
     driver.awaitInput(new Closed(OUTGOING, CloseReason.REFUSED)::equals);
+  }
+
+  @Test
+  void a_refusal_is_recognized_on_a_host_that_speaks_another_language() {
+    String refused = "finishConnect(..) failed with error(-111): Verbindungsaufbau abgelehnt";
+    String forbidden = "connect(..) failed with error(-13): Keine Berechtigung";
+
+    assertThat(PeerStream.connectFailure(new ConnectException(refused)))
+        .isEqualTo(CloseReason.REFUSED);
+    assertThat(PeerStream.connectFailure(new ConnectException(forbidden)))
+        .isEqualTo(CloseReason.CONNECT_FAILED);
   }
 
   private static PeerAddress freeAddress() throws IOException {
