@@ -76,10 +76,10 @@ public final class AclAuthorizer implements AutoCloseable {
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
 
   /**
-   * The hashes of the tokens that the servers have accepted, and not rejected since. Only their
-   * decisions count, so rejecting an invented token needs no search through the decisions.
+   * For the hash of each token, the time since which the servers have accepted it. Only decisions
+   * since then count, so rejecting an invented token needs no search through the decisions.
    */
-  private final Cache<String, Boolean> accepted =
+  private final Cache<String, Long> acceptedAtNanos =
       Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
 
   private final ThreadPoolExecutor threads =
@@ -160,9 +160,9 @@ public final class AclAuthorizer implements AutoCloseable {
   }
 
   private @Nullable Decision cached(Question question) {
-    return accepted.getIfPresent(question.tokenHash()) == null
-        ? null
-        : decisions.getIfPresent(question);
+    Long since = acceptedAtNanos.getIfPresent(question.tokenHash());
+    Decision decision = decisions.getIfPresent(question);
+    return since != null && decision != null && decision.atNanos() - since >= 0 ? decision : null;
   }
 
   private void decide(ConsulToken token, List<Question> questions, Set<Permission> denied)
@@ -172,7 +172,7 @@ public final class AclAuthorizer implements AutoCloseable {
       List<Question> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
       try {
         List<Boolean> allowed = ask(token, batch);
-        accepted.put(batch.get(0).tokenHash(), true);
+        acceptedAtNanos.asMap().putIfAbsent(batch.get(0).tokenHash(), servers.nanoTime());
         for (int i = 0; i < batch.size(); i++) {
           remember(batch.get(i), allowed.get(i), denied);
         }
@@ -212,7 +212,7 @@ public final class AclAuthorizer implements AutoCloseable {
   private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
-      accepted.invalidate(questions.get(0).tokenHash());
+      acceptedAtNanos.invalidate(questions.get(0).tokenHash());
       throw failure;
     }
     for (Question question : questions) {

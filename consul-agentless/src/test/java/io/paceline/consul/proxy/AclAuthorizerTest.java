@@ -83,6 +83,21 @@ final class AclAuthorizerTest {
   }
 
   @Test
+  void recreated_token_does_not_inherit_the_decisions_of_the_deleted_one() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    clock.advance(Duration.ofSeconds(1));
+    Set<Permission> other = Set.of(new Permission("service", "db", "read"));
+    respond(403, "ACL not found");
+    assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
+        .hasMessageContaining("ACL not found");
+
+    respond(200, "[{\"Allow\":false}]");
+    assertThat(authorizer.denied(ConsulToken.of("a"), other).join()).isEqualTo(other);
+    assertThat(allows("a")).isFalse();
+  }
+
+  @Test
   void servers_without_acls_allow_everything_but_a_proxy_does_not() {
     respond(401, "ACL support disabled");
     assertThat(allows("a")).isTrue();
