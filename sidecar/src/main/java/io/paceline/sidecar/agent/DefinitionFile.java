@@ -7,26 +7,15 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
-import io.paceline.files.FileProblem;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.routing.HttpProblem;
-import java.io.IOException;
-import java.io.StringReader;
+import io.paceline.sidecar.options.YamlFile;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -36,19 +25,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads a JSON or YAML file of service definitions in Consul's format: one {@code service} or a
- * list of {@code services}. The fields are those of an HTTP registration. The YAML parser also
- * reads JSON (a subset of YAML, except for tabs), so every error has a line and a column.
+ * list of {@code services}. The fields are those of an HTTP registration.
  */
 final class DefinitionFile {
-  private static final int BYTES_MAX = 1 << 20;
-  private static final int NESTING_MAX = 16;
-  private static final int ALIASES_MAX = 50;
-
-  private final Path file;
+  private final YamlFile file;
   private final CheckTargets targets;
 
   private DefinitionFile(Path file, CheckTargets targets) {
-    this.file = file;
+    this.file = new YamlFile(file);
     this.targets = targets;
   }
 
@@ -59,23 +43,13 @@ final class DefinitionFile {
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static List<Registration> read(Path file, CheckTargets targets) {
-    try {
-      if (Files.size(file) > BYTES_MAX) {
-        throw new IllegalArgumentException(file + " exceeds " + BYTES_MAX + " bytes");
-      }
-      String text = Files.readString(file, StandardCharsets.UTF_8);
-      return new DefinitionFile(file, targets).services(text);
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "could not read definition file " + file + ": " + FileProblem.describe(file, e), e);
-    }
+    return new DefinitionFile(file, targets).services();
   }
 
-  private List<Registration> services(String text) {
-    boolean json = file.toString().endsWith(".json");
-    Node root = compose(json ? text.replace('\t', ' ') : text);
+  private List<Registration> services() {
+    Node root = file.read("definition file");
     if (!(root instanceof MappingNode mapping)) {
-      throw invalid(root, "the file must have the key \"service\" or \"services\"");
+      throw file.invalid(root, "the file must have the key \"service\" or \"services\"");
     }
     List<Registration> services = new ArrayList<>();
     for (NodeTuple entry : mapping.getValue()) {
@@ -83,32 +57,19 @@ final class DefinitionFile {
         case "service" -> services.add(service(entry.getValueNode()));
         case "services" -> {
           if (!(entry.getValueNode() instanceof SequenceNode list)) {
-            throw invalid(entry.getValueNode(), "\"services\" takes a list");
+            throw file.invalid(entry.getValueNode(), "\"services\" takes a list");
           }
           list.getValue().forEach(one -> services.add(service(one)));
         }
-        default -> throw invalid(entry.getKeyNode(), "unknown key \"" + key(entry) + "\"");
+        default -> throw file.invalid(entry.getKeyNode(), "unknown key \"" + key(entry) + "\"");
       }
     }
     return services;
   }
 
-  private @Nullable Node compose(String text) {
-    LoaderOptions limits = new LoaderOptions();
-    limits.setNestingDepthLimit(NESTING_MAX);
-    limits.setMaxAliasesForCollections(ALIASES_MAX);
-    try {
-      return new Yaml(limits).compose(new StringReader(text));
-    } catch (MarkedYAMLException e) {
-      throw invalid(Optional.ofNullable(e.getProblemMark()), String.valueOf(e.getProblem()));
-    } catch (YAMLException e) {
-      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
-    }
-  }
-
   private Registration service(Node node) {
     if (!(node instanceof MappingNode mapping)) {
-      throw invalid(node, "a service must be a mapping");
+      throw file.invalid(node, "a service must be a mapping");
     }
     JsonObject fields = object(mapping);
     try {
@@ -116,7 +77,7 @@ final class DefinitionFile {
           .withToken(token(fields));
     } catch (HttpProblem | IllegalArgumentException e) {
       String what = String.valueOf(e.getMessage());
-      throw invalid(
+      throw file.invalid(
           offendingNode(mapping, what), what.replaceFirst("^Request decode failed: (json: )?", ""));
     }
   }
@@ -152,7 +113,7 @@ final class DefinitionFile {
     JsonObject object = new JsonObject();
     for (NodeTuple entry : mapping.getValue()) {
       if (object.has(key(entry))) {
-        throw invalid(entry.getKeyNode(), "duplicate key \"" + key(entry) + "\"");
+        throw file.invalid(entry.getKeyNode(), "duplicate key \"" + key(entry) + "\"");
       }
       object.add(key(entry), value(entry.getValueNode()));
     }
@@ -161,7 +122,7 @@ final class DefinitionFile {
 
   private JsonElement value(Node node) {
     if (node.isTwoStepsConstruction()) { // SnakeYAML marks a cycle of aliases in this way.
-      throw invalid(node, "a value must not contain an alias of itself");
+      throw file.invalid(node, "a value must not contain an alias of itself");
     }
     if (node instanceof MappingNode mapping) {
       return object(mapping);
@@ -180,14 +141,15 @@ final class DefinitionFile {
       return JsonNull.INSTANCE;
     } else if (scalar.getTag().equals(Tag.BOOL)) {
       if (!text.matches("(?i)true|false")) { // YAML 1.1 also has yes, no, on and off.
-        throw invalid(scalar, "\"" + text + "\" is ambiguous: write true or false, or quote it");
+        throw file.invalid(
+            scalar, "\"" + text + "\" is ambiguous: write true or false, or quote it");
       }
       return new JsonPrimitive(Boolean.parseBoolean(text));
     } else if (scalar.getTag().equals(Tag.INT) || scalar.getTag().equals(Tag.FLOAT)) {
       try {
         return new JsonPrimitive(new BigDecimal(text));
       } catch (NumberFormatException e) {
-        throw invalid(
+        throw file.invalid(
             scalar, "\"" + text + "\" is not a decimal number: quote it to make it a string");
       }
     }
@@ -198,17 +160,7 @@ final class DefinitionFile {
     if (entry.getKeyNode() instanceof ScalarNode scalar) {
       return scalar.getValue();
     }
-    throw invalid(entry.getKeyNode(), "a key must be a string");
-  }
-
-  private IllegalArgumentException invalid(@Nullable Node node, String what) {
-    return invalid(Optional.ofNullable(node).map(Node::getStartMark), what);
-  }
-
-  /** Lines and columns are reported starting at 1. */
-  private IllegalArgumentException invalid(Optional<Mark> mark, String what) {
-    String place = mark.map(m -> ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1)).orElse("");
-    return new IllegalArgumentException(file + place + ": " + what);
+    throw file.invalid(entry.getKeyNode(), "a key must be a string");
   }
 
   /** Returns whether a message begins with the name of a field, as Consul spells it. */
