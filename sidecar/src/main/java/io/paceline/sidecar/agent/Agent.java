@@ -129,6 +129,7 @@ public final class Agent implements AutoCloseable {
                   httpFaults,
                   CatalogFront.of(paceline.catalog()).heap()));
       listening.complete(http);
+      owner.publishEarly(http.address());
       metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
@@ -300,7 +301,7 @@ public final class Agent implements AutoCloseable {
         .map(registration -> registration.state())
         .filter(state -> !state.registered())
         .map(state -> state.problem().orElse("the registration is still in progress"))
-        .ifPresent(cause -> problems.add("Consul lacks some services of this agent: " + cause));
+        .ifPresent(cause -> problems.add("this agent is not fully registered in Consul: " + cause));
     return problems;
   }
 

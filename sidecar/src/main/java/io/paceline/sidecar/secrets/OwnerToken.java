@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The token of the agent's own user, who proves that by reading a file with mode 0600 (ADR 85). The
- * token has every right and ends with the process. It is created when a command first asks for the
- * file. Thread-safe.
+ * token has every right and ends with the process. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
   private static final String FILE_NAME = "owner-token";
@@ -47,6 +46,21 @@ public final class OwnerToken implements AutoCloseable {
   /** Returns the owner's identity if the client has sent the token's secret. */
   public Optional<Identity> identify(String guess) {
     return accepted.identify(guess);
+  }
+
+  /**
+   * Writes the file into the data directory, if there is one, so that commands still work when the
+   * disk has filled up. A temporary file is written only on demand, because a crash would leave it
+   * behind.
+   */
+  public void publishEarly(InetSocketAddress http) {
+    if (dataDirectory.isPresent()) {
+      try {
+        publish(http);
+      } catch (IOException e) {
+        // The first command that needs the file tries again, and reports the failure.
+      }
+    }
   }
 
   /** Writes the file unless it is up to date, and returns its absolute path. It blocks. */

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,17 @@ class OwnerTokenTest {
     try (OwnerToken restarted = new OwnerToken(Optional.of(directory))) {
       restarted.publish(AGENT);
       assertThat(restarted.identify(secret)).isEmpty();
+    }
+  }
+
+  @Test
+  void a_command_needs_no_write_to_the_data_directory() throws IOException {
+    try (OwnerToken owner = new OwnerToken(Optional.of(directory))) {
+      owner.publishEarly(AGENT);
+      FileTime longAgo = FileTime.fromMillis(0);
+      Files.setLastModifiedTime(directory.resolve("owner-token"), longAgo);
+
+      assertThat(Files.getLastModifiedTime(owner.publish(AGENT))).isEqualTo(longAgo);
     }
   }
 
