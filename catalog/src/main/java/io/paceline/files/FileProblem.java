@@ -1,6 +1,7 @@
 package io.paceline.files;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -42,6 +43,9 @@ public final class FileProblem {
     }
     if (e instanceof FileAlreadyExistsException) {
       return "it is a file, not a directory";
+    }
+    if (e instanceof CharacterCodingException) {
+      return "it is not text in UTF-8";
     }
     String reason = e instanceof FileSystemException known ? known.getReason() : e.getMessage();
     if (reason != null && reason.startsWith("Read-only")) {

@@ -2,8 +2,6 @@ package io.paceline.secrets;
 
 import io.paceline.files.FileProblem;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -34,6 +32,15 @@ public final class SecretFile {
     return read(what, file, HASHES_BYTES_MAX, SecretFile::requireProtected);
   }
 
+  /**
+   * Returns the content without checking the file's mode. Like the other methods, it omits the byte
+   * order mark that some editors on Windows write.
+   */
+  public static String readText(Path file) throws IOException {
+    String text = Files.readString(file);
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
   private interface ModeRule {
     void require(String what, Path file, Set<PosixFilePermission> mode) throws IOException;
   }
@@ -48,11 +55,9 @@ public final class SecretFile {
       if (Files.size(file) > bytesMax) {
         throw unusable(what, file, "it has more than " + bytesMax + " bytes");
       }
-      return Files.readString(file, StandardCharsets.UTF_8);
+      return readText(file);
     } catch (KeyFileException e) {
       throw e;
-    } catch (CharacterCodingException e) {
-      throw unusable(what, file, "it is not text");
     } catch (IOException e) {
       throw unusable(what, file, FileProblem.describe(file, e));
     }

@@ -7,7 +7,6 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +75,7 @@ public final class LoadedFiles {
    */
   private static String readToken(Path file) throws KeyFileException {
     try {
-      return Files.readString(file).strip();
+      return SecretFile.readText(file).strip();
     } catch (IOException e) {
       throw SecretFile.unusable("token file", file, FileProblem.describe(file, e));
     }

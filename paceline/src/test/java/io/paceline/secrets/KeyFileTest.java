@@ -7,6 +7,7 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,6 +22,13 @@ class KeyFileTest {
   private static final String KEY_32 = "cg8StVXbQJ0gPvMd9o7yrg7LxHVHBHJLzGXQAoxvmfM=";
 
   @TempDir Path directory;
+
+  @Test
+  void file_from_an_editor_on_windows_is_read_unless_it_is_utf_16() throws IOException {
+    Path file = file("\uFEFF" + KEY_32 + "\r\n");
+    assertThat(KeyFile.read(file)).hasSize(1);
+    assertRefused(Files.writeString(file, KEY_32, StandardCharsets.UTF_16), "not text in UTF-8");
+  }
 
   @Test
   void keys_come_in_the_order_of_the_file() throws IOException {

@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import io.paceline.files.FileProblem;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
+import io.paceline.secrets.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ final class TokengenCommand implements Callable<Integer> {
 
   /** Appending keeps the file's owner and mode, so that the agent's user can still read it. */
   private void append(String line) throws IOException {
-    String old = Files.exists(file) ? Files.readString(file) : "";
+    String old = Files.exists(file) ? SecretFile.readText(file) : "";
     String added = old.isEmpty() || old.endsWith("\n") ? line : "\n" + line;
     HttpTokens.parse(old + added); // the agent must accept the file afterwards
     Files.writeString(
