@@ -19,12 +19,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The token of the agent's own user, who proves that by reading a file with mode 0600 (ADR 85). The
  * token has every right and ends with the process. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnerToken.class);
   private static final String FILE_NAME = "owner-token";
 
   /** The file's JSON: the token, and where its agent listens. */
@@ -58,7 +61,7 @@ public final class OwnerToken implements AutoCloseable {
       try {
         publish(http);
       } catch (IOException e) {
-        // The first command that needs the file tries again, and reports the failure.
+        LOG.warn("could not write the owner's token; retrying at each command: {}", e.getMessage());
       }
     }
   }
