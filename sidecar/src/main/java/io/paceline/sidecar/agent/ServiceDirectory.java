@@ -54,7 +54,7 @@ final class ServiceDirectory {
     Map<String, Registration> all = new LinkedHashMap<>();
     for (Path file : files()) {
       List<Registration> definitions = byFile.getOrDefault(file, List.of());
-      if (definitions.isEmpty() && file.toFile().length() == 0) {
+      if (definitions.isEmpty() && isEmpty(file)) {
         continue; // Consul accepts an empty file; one that had services is probably being written
       }
       try {
@@ -69,6 +69,14 @@ final class ServiceDirectory {
     }
     byFile = now;
     return all;
+  }
+
+  private static boolean isEmpty(Path file) {
+    try {
+      return Files.size(file) == 0;
+    } catch (IOException e) {
+      return false; // Reading the file reports the problem.
+    }
   }
 
   private static void requireOwnIds(

@@ -97,6 +97,14 @@ public final class PacelineCommand implements Runnable {
 
   /** Runs a command line to its end and returns the exit status. */
   public static int run(List<String> words) {
+    // The JVM has put U+FFFD in place of each byte that the locale's encoding does not have.
+    if (words.stream().anyMatch(word -> word.indexOf(0xFFFD) >= 0)) {
+      return report(
+          commandLine(List.of()),
+          ExitCode.USAGE,
+          "an argument has characters that the locale cannot decode; set LC_ALL=C.UTF-8,"
+              + " or pass the value in a file or by HTTP");
+    }
     if (words.indexOf("agent") == 0) {
       Preloading.begin();
     }

@@ -69,6 +69,28 @@ class LauncherIT {
   }
 
   @Test
+  @JvmOnly
+  void reads_a_service_file_whose_name_the_locale_cannot_decode(@TempDir Path services)
+      throws IOException {
+    Files.writeString(services.resolve("bücher.yaml"), "mistake: true");
+    var command =
+        new ProcessBuilder(launcher.get(0), "validate", "--service-dir", services.toString());
+    command.environment().put("LC_ALL", "C");
+    assertThat(PacelineJar.finish(command).err()).contains("unknown key \"mistake\"");
+  }
+
+  @Test
+  @JvmOnly
+  void an_argument_is_never_garbled_by_the_locale() {
+    var command = new ProcessBuilder(launcher.get(0), "validate", "--tag", "city=Zürich");
+    command.environment().keySet().removeAll(List.of("LANG", "LC_CTYPE", "LC_ALL"));
+    assertThat(PacelineJar.succeed(command)).contains("Zürich");
+
+    command.environment().put("LC_ALL", "C");
+    assertThat(PacelineJar.finish(command).err()).contains("LC_ALL=C.UTF-8");
+  }
+
+  @Test
   void registers_with_consul_over_tls() throws IOException {
     ConsulProcess.tls(directory, "ca", "create");
     ConsulProcess.tls(directory, "cert", "create", "-server");
