@@ -231,7 +231,7 @@ final class NodeContent {
         : Pending.done();
   }
 
-  /** Removes services of an earlier run. */
+  /** Removes these services of an earlier run, except those that are wanted. */
   Pending<Done> remove(List<String> leftovers) {
     present.addAll(leftovers);
     return apply(serviceRemovals());

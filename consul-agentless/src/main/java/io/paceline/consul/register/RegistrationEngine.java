@@ -299,8 +299,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private void takeUpdates() {
     hasUpdates = false;
     nodeRefusal = null;
-    content.want(wanted.values());
-    tokens.forEach(content::useToken);
+    takeInstances();
     if (nodeWanted && (stage == Stage.UNWANTED || stage == Stage.ABSENT)) {
       stage = Stage.UNCLAIMED;
       write.problem = null;
@@ -312,6 +311,15 @@ public final class RegistrationEngine implements AutoCloseable {
     if (sessionEnded) {
       loseNode();
     }
+  }
+
+  /**
+   * Takes the latest desired instances. A round does so again after it has read the node, or it
+   * would remove a service that was registered during that read.
+   */
+  private void takeInstances() {
+    content.want(wanted.values());
+    tokens.forEach(content::useToken);
   }
 
   private Pending<Done> run(Task task) {
@@ -468,10 +476,12 @@ public final class RegistrationEngine implements AutoCloseable {
             ? session.find().map(Optional::isPresent)
             : Pending.of(node.isManagedByServers());
     return stayedAlive.then(
-        alive ->
-            alive && graceNanos > 0
-                ? Pending.done().thenRun(() -> verify.dueIn(graceNanos))
-                : content.remove(leftovers));
+        alive -> {
+          takeInstances();
+          return alive && graceNanos > 0
+              ? Pending.done().thenRun(() -> verify.dueIn(graceNanos))
+              : content.remove(leftovers);
+        });
   }
 
   // The session.
@@ -566,6 +576,7 @@ public final class RegistrationEngine implements AutoCloseable {
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
     }
+    takeInstances();
     content.onDrift(drift); // nothing is removed before the node is claimed again
   }
 

@@ -564,6 +564,34 @@ final class RegistrationEngineTest {
   }
 
   @Test
+  void service_that_is_registered_again_during_a_slow_claim_is_not_removed() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    engine.wantNode();
+    driver.latency = Duration.ofSeconds(3);
+    assertKeptIfRegisteredDuring("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  @Test
+  void service_that_is_registered_again_during_a_comparison_is_not_removed() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    engine = start(CONFIG);
+    run(Duration.ofSeconds(5));
+    assertKeptIfRegisteredDuring("GET /v1/catalog/node/" + NODE + "?consistent");
+  }
+
+  private void assertKeptIfRegisteredDuring(String request) {
+    driver.requests.clear();
+    consul.time().runUntil(() -> count(request) > 0, Duration.ofSeconds(15));
+    want(service("a"));
+    run(Duration.ofMinutes(2));
+    assertThat(engine.has(service("a"))).isTrue();
+    assertThat(count("PUT /v1/catalog/deregister")).isZero();
+  }
+
+  @Test
   void node_of_another_process_is_not_changed() {
     consul.put(
         "catalog/register",
