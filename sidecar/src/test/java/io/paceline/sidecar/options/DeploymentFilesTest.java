@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeploymentFilesTest {
   private static final Path DEPLOY = Path.of("..", "deploy");
 
-  private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]+(?==)");
+  /** An element of the agent's arguments. */
+  private static final Pattern OPTION = Pattern.compile("(?<=- \"?)--[a-z][a-z-]+(?==)");
 
   @TempDir Path directory;
 
