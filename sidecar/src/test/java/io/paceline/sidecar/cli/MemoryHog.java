@@ -1,5 +1,6 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.sidecar.log.AgentLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -11,7 +12,11 @@ final class MemoryHog {
   private MemoryHog() {}
 
   public static void main(String[] args) {
+    // As in an agent, the log has been written before. On JDK 25, the first write needs memory.
+    AgentLog.writeInBackground();
     OutOfMemoryExit.install();
+    LoggerFactory.getLogger(MemoryHog.class).info("started");
+    AgentLog.flush();
     boolean atOnce = args[0].equals("one large allocation");
     while (true) {
       try {

@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.sidecar.agent.Agent;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -25,8 +26,9 @@ class WatchCommandTest {
           List.of("watch", "members", "--http-addr", "127.0.0.1:" + agent.httpAddress().getPort());
       System.setOut(closed);
 
+      // The agent needs the common pool, which may have only one thread.
       CompletableFuture<Integer> status =
-          CompletableFuture.supplyAsync(() -> PacelineCommand.run(words));
+          CompletableFuture.supplyAsync(() -> PacelineCommand.run(words), SharedThreads.EXECUTOR);
 
       await().until(status::isDone);
       assertThat(status).isCompletedWithValue(0);
