@@ -402,6 +402,8 @@ class KubernetesIT {
     assertThat(lines).contains("[INFO]");
     softly
         .assertThat(lines.lines().filter(line -> line.matches(".*\\b(WARN|WARNING|ERROR)\\b.*")))
+        // The test kills this sidecar, which may be declared dead before it has restarted.
+        .filteredOn(line -> !line.contains("member-failed: cart-"))
         .allMatch(line -> line.contains("tokens cross the network unencrypted"));
   }
 
