@@ -5,6 +5,7 @@ import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.concurrent.SharedThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +33,10 @@ class CrashIT {
 
       long killed = System.nanoTime();
       b.kill();
-      CompletableFuture<Long> udp = CompletableFuture.supplyAsync(() -> changed(UDP, a));
-      CompletableFuture<Long> tcp = CompletableFuture.supplyAsync(() -> changed(TCP, a));
+      CompletableFuture<Long> udp =
+          CompletableFuture.supplyAsync(() -> changed(UDP, a), SharedThreads.EXECUTOR);
+      CompletableFuture<Long> tcp =
+          CompletableFuture.supplyAsync(() -> changed(TCP, a), SharedThreads.EXECUTOR);
       print("UDP", udp.join() - killed);
       print("TCP", tcp.join() - killed);
 
