@@ -29,6 +29,12 @@ final class CrashWatches {
   /** A watch that has lasted this long resets the backoff. */
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /**
+   * The process that a watch connects to. A higher incarnation may be a new process on a host that
+   * has lost its power, and then nothing would ever close the old connection.
+   */
+  private record Target(PeerAddress address, long incarnation) {}
+
   private final SwimCore core;
   private final PendingPings pings;
   private final ObjLongConsumer<String> onBroken;
@@ -73,14 +79,14 @@ final class CrashWatches {
       return;
     }
     changed = false;
-    Map<String, PeerAddress> wanted = wanted();
+    Map<String, Target> wanted = wanted();
     for (Watch watch : new ArrayList<>(watches.values())) {
-      if (!wanted.remove(watch.member, watch.address)) {
+      if (!wanted.remove(watch.member, watch.target)) {
         watches.remove(watch.member);
         watch.close();
       }
     }
-    for (Map.Entry<String, PeerAddress> one : wanted.entrySet()) {
+    for (Map.Entry<String, Target> one : wanted.entrySet()) {
       Watch watch = new Watch(one.getKey(), one.getValue());
       watches.put(watch.member, watch);
       watch.open(nowNanos);
@@ -95,13 +101,13 @@ final class CrashWatches {
     watches.values().forEach(watch -> watch.onRenewal(nowNanos));
   }
 
-  private Map<String, PeerAddress> wanted() {
+  private Map<String, Target> wanted() {
     boolean watching = core.uses(Mechanism.CRASH_WATCHES) && ring.contains(core.localName);
-    Map<String, PeerAddress> wanted = new LinkedHashMap<>();
+    Map<String, Target> wanted = new LinkedHashMap<>();
     for (String name : watching ? ring.successors(core.localName) : List.<String>of()) {
       SwimMember member = core.table.get(name);
       if (member != null && core.delegate.isWatched(member)) {
-        wanted.put(name, member.address());
+        wanted.put(name, new Target(member.address(), member.incarnation()));
       }
     }
     return wanted;
@@ -110,20 +116,20 @@ final class CrashWatches {
   /** One watched member: the connection is being opened, is open, or waits for a retry. */
   private final class Watch {
     final String member;
-    final PeerAddress address;
+    final Target target;
     private final Backoff backoff =
         Backoff.withoutJitter(core.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
     private @Nullable PendingPing ping;
     private @Nullable Long ackedNanos;
 
-    Watch(String member, PeerAddress address) {
+    Watch(String member, Target target) {
       this.member = member;
-      this.address = address;
+      this.target = target;
     }
 
     void open(long nowNanos) {
       close();
-      PendingPing opened = pings.addWatch(member, address);
+      PendingPing opened = pings.addWatch(member, target.address);
       ping = opened;
       ackedNanos = null;
       opened.whenAcked(

@@ -293,6 +293,14 @@ class CrashReportsTest {
   }
 
   @Test
+  void a_watch_is_opened_again_for_a_higher_incarnation() {
+    ack(lastToB(true));
+    a.receive(B, TestEngine.alive(2, "b"));
+    a.pass(1);
+    assertThat(streamsToB(true)).hasSize(2);
+  }
+
+  @Test
   void a_watch_that_is_reset_again_and_again_backs_off() {
     for (long waitMillis : List.of(200L, 400L, 800L, 1_600L)) {
       int opened = streamsToB(true).size();
