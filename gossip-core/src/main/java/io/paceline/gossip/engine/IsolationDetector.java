@@ -64,6 +64,7 @@ final class IsolationDetector {
   /** The time since which no peer has been heard. It is kept only while a peer is lost. */
   private long silentSinceNanos;
 
+  private long lastResponseNanos;
   private @Nullable Long isolatedSinceNanos;
 
   IsolationDetector(Duration probeInterval) {
@@ -83,8 +84,15 @@ final class IsolationDetector {
     return lost() > 0 || isolatedSinceNanos != null;
   }
 
+  /** Records an ack or a nack, which shows that this member's own packets get through. */
+  void onResponse(long nowNanos) {
+    lastResponseNanos = nowNanos;
+  }
+
+  /** Records a packet. It is no proof of contact for a member that can only receive. */
   void onHeard(long nowNanos, String peer) {
-    if (isListening() && !suspects.containsKey(peer) && !dead.containsKey(peer)) {
+    boolean canSend = nowNanos - lastResponseNanos < silenceMaxNanos;
+    if (canSend && isListening() && !suspects.containsKey(peer) && !dead.containsKey(peer)) {
       heard.put(peer, nowNanos);
       silentSinceNanos = nowNanos;
     }
@@ -93,6 +101,7 @@ final class IsolationDetector {
   /** Records that a peer has joined, returned or refuted a suspicion. */
   void onAlive(long nowNanos, String peer) {
     forget(peer);
+    onResponse(nowNanos);
     onHeard(nowNanos, peer);
   }
 

@@ -10,7 +10,9 @@ import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
@@ -215,6 +217,9 @@ public final class LayeredEngine implements GossipEngine {
         onUserMessage(nowNanos, from, user.body());
       } else {
         swim.onMessage(nowNanos, from, message);
+      }
+      if (message instanceof Ack || message instanceof Nack) {
+        isolation.onResponse(nowNanos);
       }
     }
     onHeard(nowNanos, from);
@@ -472,6 +477,7 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onAckedOverTcp(long nowNanos, SwimMember peer) {
+      isolation.onResponse(nowNanos);
       onHeard(nowNanos, peer.address());
     }
 

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the guarantees about answers in the simulator, with the checker of the real runs. {@code
@@ -30,6 +32,16 @@ class SimulatedGuaranteesTest {
   @Test
   void the_answers_of_five_members_become_current_and_complete() {
     check(5, Verdict::ofRecovery);
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "959058705635, a host reboots while its watcher is paused",
+    "959058705720, a member that can only receive is paused"
+  })
+  void the_guarantees_hold_for_seeds_that_once_failed(long seed, String situation) {
+    Verdict verdict = Verdict.ofAnswers(new SimulatedHistory(seed, 3).facts());
+    assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
   private static void check(int members, Function<List<Fact>, Verdict> checker) {
