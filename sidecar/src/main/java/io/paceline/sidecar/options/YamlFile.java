@@ -17,9 +17,15 @@ import org.yaml.snakeyaml.nodes.Node;
  * A YAML or JSON file, read as a tree of nodes so that an error can name its line and column. The
  * size and the depth are limited, and no objects are constructed.
  */
-public record YamlFile(Path path) {
+public final class YamlFile {
   private static final int BYTES_MAX = 1 << 20;
   private static final int NESTING_MAX = 16;
+
+  private final Path path;
+
+  public YamlFile(Path path) {
+    this.path = path;
+  }
 
   /**
    * Returns the root node, or null if the file is empty.
