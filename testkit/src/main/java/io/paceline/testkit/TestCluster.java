@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.sun.net.httpserver.HttpHandler;
 import io.paceline.Paceline;
 import io.paceline.concurrent.Interrupts;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;
@@ -349,14 +350,19 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void stopNodes() {
-    for (TestNode node : nodes) {
-      if (node.equals(application) && node.isRunning()) {
-        node.resume();
-      } else {
-        node.crash();
+    // Without a lease, the last node would wait in vain for the threads of the network to end.
+    SharedThreads.Lease lease = SharedThreads.lease();
+    try (lease) {
+      for (TestNode node : nodes) {
+        if (node.equals(application) && node.isRunning()) {
+          node.resume();
+        } else {
+          node.crash();
+        }
       }
+      network.close();
     }
-    network.close();
+    SharedThreads.awaitAllIfUnused();
     if (application != null && application.isRunning()) {
       forgetPeers(application);
     }
