@@ -67,6 +67,9 @@ final class WatchersTest {
 
       assertThat(unfiltered).succeedsWithin(TIMEOUT);
       assertThat(watchers.caughtUp()).isNotDone();
+
+      query(watchers, "watcher=a", new CompletableFuture<>());
+      assertThat(watchers.caughtUp()).succeedsWithin(TIMEOUT);
     }
   }
 

@@ -29,6 +29,7 @@ class LinkedReadsTest {
 
   @AfterEach
   void stop() {
+    world.catalog.close();
     agent.close();
   }
 
