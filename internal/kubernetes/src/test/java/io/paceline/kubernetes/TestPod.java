@@ -1,5 +1,6 @@
 package io.paceline.kubernetes;
 
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Builds the JSON of a pod. By default it is ready, and has the one port 8080. */
 final class TestPod {
+  private static final KubernetesSerialization SERIALIZATION = ApiServer.serialization();
+
   final String name;
   private final Map<String, String> annotations = new HashMap<>();
   private final Map<String, Object> metadata = new HashMap<>();
@@ -99,6 +102,6 @@ final class TestPod {
   /** As the agent reads it. */
   List<PodService> read() {
     metadata.putIfAbsent("uid", "uid-of-" + name);
-    return PodService.of("n", ApiServer.serialization().unmarshal(json(), PodResource.class));
+    return PodService.of("n", SERIALIZATION.unmarshal(json(), PodResource.class));
   }
 }
