@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.paceline.dns</module.name>
-    <test.processes>2</test.processes>
     <!-- The tests of mdns take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>

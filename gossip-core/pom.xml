@@ -14,7 +14,9 @@
 
   <properties>
     <module.name>io.paceline.gossip</module.name>
-    <test.processes>4</test.processes>
+    <test.processes>3</test.processes>
+    <!-- WanTest takes longest, so it starts first. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- The tests of wan take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>

@@ -18,8 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <spotless.check.skip>true</spotless.check.skip>
-    <!-- Every build starts applications and calls through each client. The extended suite runs all tests. -->
-    <surefire.includes>LoadBalancerTest,PacelineAutoConfigurationTest</surefire.includes>
+    <!-- The portable suite starts applications, the interop suite calls through each client, and the extended suite runs all tests. -->
+    <surefire.includes>PacelineAutoConfigurationTest</surefire.includes>
   </properties>
 
   <dependencyManagement>
@@ -188,6 +188,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>interop</id>
+      <properties>
+        <surefire.includes>LoadBalancerTest</surefire.includes>
+        <test.tags>!extended</test.tags>
+      </properties>
+    </profile>
     <profile>
       <id>extended</id>
       <properties>
