@@ -1,9 +1,13 @@
 package io.paceline.sidecar.e2e;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,28 +17,37 @@ final class ClassArchive {
   /** The JVM option that uses the archive. It extends the JDK's own, which some JDKs lack. */
   static final String OPTION =
       System.getProperty("java.vm.info").contains("sharing")
-          ? "-XX:SharedArchiveFile=" + create()
+          ? "-XX:SharedArchiveFile=" + archive()
           : "-Xshare:off";
 
   private ClassArchive() {}
 
-  private static Path create() {
-    try {
-      Path directory = Files.createTempDirectory(PacelineJar.path().getParent(), "class-archive");
-      Path archive = directory.resolve("agent.jsa");
-      archive.toFile().deleteOnExit();
-      List<String> program =
-          PacelineJar.byJava(
-              PacelineJar.path(), "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable");
-      try (RunningAgent agent = RunningAgent.start(program, directory, "recorded")) {
-        new CatalogCalls().register(agent, "web", 80);
-        agent.cli("leave");
-        agent.awaitEnd();
-        assertThat(archive).as("written when the agent ends; its log: %s", agent.log()).exists();
+  private static Path archive() {
+    Path jar = PacelineJar.path();
+    Path archive = jar.resolveSibling("agent-" + Runtime.version() + ".jsa");
+    try (FileChannel lock = FileChannel.open(Path.of(archive + ".lock"), CREATE, WRITE)) {
+      lock.lock(); // The JVMs of the tests share one archive.
+      if (archive.toFile().lastModified() < jar.toFile().lastModified()) {
+        Files.move(record(jar), archive, REPLACE_EXISTING);
       }
       return archive;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static Path record(Path jar) throws IOException {
+    Path directory = Files.createTempDirectory(jar.getParent(), "class-archive");
+    Path archive = directory.resolve("agent.jsa");
+    List<String> program =
+        PacelineJar.byJava(jar, "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable");
+    try (RunningAgent agent = RunningAgent.start(program, directory, "recorded")) {
+      new CatalogCalls().register(agent, "web", 80);
+      agent.cli("leave");
+      agent.awaitEnd();
+      assertThat(archive).as("written when the agent ends; its log: %s", agent.log()).exists();
+    }
+    archive.toFile().setWritable(true); // Windows cannot replace a read-only file.
+    return archive;
   }
 }
