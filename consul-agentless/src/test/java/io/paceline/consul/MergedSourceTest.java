@@ -255,6 +255,8 @@ final class MergedSourceTest {
       awaitPorts("api", 80);
       if (crashes) {
         peer.abort();
+      } else {
+        peer.leave().join();
       }
     }
     awaitPorts("api");
@@ -468,7 +470,12 @@ final class MergedSourceTest {
     String seed = "127.0.0.1:" + node.address().getPort();
     GossipNode peer =
         GossipNode.start(
-            GossipConfig.local(name).bind("127.0.0.1", 0).tags(tags).seeds(seed).build());
+            GossipConfig.local(name)
+                .bind("127.0.0.1", 0)
+                .tags(tags)
+                .seeds(seed)
+                .leaveTimeout(Duration.ZERO)
+                .build());
     await().until(() -> node.member(name).isPresent());
     return peer;
   }
