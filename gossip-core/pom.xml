@@ -14,8 +14,8 @@
 
   <properties>
     <module.name>io.paceline.gossip</module.name>
-    <test.processes>3</test.processes>
-    <!-- WanTest takes longest, so it starts first. -->
+    <test.processes>5</test.processes>
+    <!-- The tests in the package wan take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- The tests of wan take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>

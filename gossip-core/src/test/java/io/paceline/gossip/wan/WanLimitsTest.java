@@ -1,0 +1,97 @@
+package io.paceline.gossip.wan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Promise;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A gateway whose clients are unauthorized, silent or slow. */
+final class WanLimitsTest extends WanFixture {
+  private static final byte[] PLAIN_POOL_FRAME = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1};
+
+  @Test
+  @Promise({"W3", "L6"})
+  void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
+    GossipNode gateway = start(member("west", "w").label("").wan(candidate().build()));
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      int port = gateway.wan().address().orElseThrow().getPort();
+      sockets.add(new Socket(ANY_PORT.getAddress(), port));
+      sockets.get(0).getOutputStream().write(PLAIN_POOL_FRAME);
+      await(() -> hasFault(gateway, "WAN connection rejected"));
+
+      for (int i = 0; i < 300; i++) {
+        sockets.add(new Socket(ANY_PORT.getAddress(), port));
+      }
+      await(() -> hasFault(gateway, "too many WAN connections"));
+      assertThat(sockets.get(1).getInputStream().read()).isEqualTo(-1);
+
+      Socket newest = sockets.get(sockets.size() - 1); // only its time limit can close it
+      newest.setSoTimeout(60_000);
+      assertThat(newest.getInputStream().read()).isEqualTo(-1);
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  /** A proxy on the gateway's host would otherwise let its clients bypass TLS. */
+  @Test
+  @Interop
+  @Promise("W3")
+  void a_pool_without_a_key_rejects_a_loopback_address_that_no_member_has() throws Exception {
+    InetSocketAddress bind =
+        new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);
+    GossipNode gateway =
+        start(GossipConfig.lan("w").bind(bind).wan(candidate().bind(bind).build()));
+
+    try (Socket proxy = new Socket()) {
+      proxy.bind(ANY_PORT);
+      proxy.connect(gateway.wan().address().orElseThrow());
+      proxy.getOutputStream().write(PLAIN_POOL_FRAME);
+      await(() -> hasFault(gateway, "WAN connection rejected"));
+    }
+  }
+
+  @Test
+  @Promise({"L6", "L8"})
+  void closes_a_link_whose_peer_does_not_read() throws Exception {
+    GossipNode gateway =
+        start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
+    gateway
+        .registry()
+        .register(
+            ServiceInstance.builder("web")
+                .port(0)
+                .meta(Map.of("large", "x".repeat(20_000)))
+                .build())
+        .join();
+    await(() -> status(gateway).isGateway());
+    // The hello of the gateway "e" in "east".
+    String hello = "57001d" + "01a16501c3a465617374919201a4656173740000c2010190c290900090";
+    String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
+
+    try (Socket peer =
+        new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {
+      peer.getOutputStream().write(HexFormat.of().parseHex(hello + subscribe.repeat(4_000)));
+      await(() -> hasFault(gateway, "WAN link too slow"));
+      await(() -> status(gateway).links().isEmpty());
+    }
+  }
+
+  private static boolean hasFault(GossipNode node, String kind) {
+    return node.metrics().join().stream().anyMatch(metric -> metric.tags().containsValue(kind));
+  }
+}

@@ -1,0 +1,165 @@
+package io.paceline.gossip.wan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.testing.Promise;
+import io.paceline.testing.TestCa;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Datacenters that are linked by mutual TLS. */
+final class WanTlsTest extends WanFixture {
+  @Test
+  @Promise("W2")
+  void a_member_without_settings_imports_over_tls_and_survives_its_gateway(@TempDir Path dir)
+      throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    GossipNode origin =
+        start(member("west", "w").wan(tls(ca, ca, "w").exports(List.of("web")).build()));
+    GossipNode first = start(member("east", "e1").wan(tls(ca, ca, "e1").join(at(origin)).build()));
+    GossipNode second = start(peer(first, "e2").wan(tls(ca, ca, "e2").build()));
+    GossipNode plain = start(peer(first, "e3"));
+    for (int i = 0; i < 8; i++) { // more than one frame
+      origin
+          .registry()
+          .register(
+              ServiceInstance.builder("web")
+                  .port(0)
+                  .id("web" + i)
+                  .meta(Map.of("large", "x".repeat(20_000)))
+                  .build())
+          .join();
+    }
+    origin.registry().register(ServiceInstance.builder("private").port(0).build()).join();
+
+    await(() -> !plain.wan().datacenters().isEmpty());
+    plain.catalog().load("private").join();
+    plain.catalog().load("WEB").join();
+    await(() -> imported(plain, "web") == 8);
+    assertThat(imported(plain, "private")).isZero();
+    assertThat(plain.members()).extracting(Member::name).doesNotContain("w");
+
+    (status(plain).links().get(0).peer().equals("e1") ? first : second).abort();
+    origin.registry().deregister("web0").join();
+    await(() -> imported(plain, "web") == 7);
+  }
+
+  @Test
+  @Promise("W1")
+  void a_link_lasts_only_while_both_sides_trust_the_ca_of_the_other(@TempDir Path dir)
+      throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    TestCa foreign = new TestCa(dir, "foreign");
+    String onlyOwn = Files.readString(ca.file());
+    String both = onlyOwn + "\n" + Files.readString(foreign.file());
+    Files.writeString(foreign.file(), both);
+    GossipNode west = start(member("west", "w").wan(ownCa(ca, "w").build()));
+    GossipNode east = start(member("east", "e").wan(ownCa(foreign, "e").join(at(west)).build()));
+    GossipNode distrusting =
+        start(
+            member("south", "s").wan(ownCa(new TestCa(dir, "third"), "s").join(at(west)).build()));
+    GossipNode plaintext = start(member("north", "n").wan(candidate().join(at(west)).build()));
+    awaitProblem(east, "could not link");
+    awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
+    awaitProblem(plaintext, "could not link");
+    assertThat(west.wan().datacenters()).isEmpty();
+    assertThat(status(east).problems()).noneMatch(problem -> problem.contains("gossip port"));
+
+    Files.writeString(ca.file(), both);
+    await(() -> !west.wan().datacenters().isEmpty());
+    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+
+    Files.writeString(ca.file(), onlyOwn);
+    await(() -> status(west).links().isEmpty());
+  }
+
+  @Test
+  void a_node_starts_with_an_expired_certificate_says_so_and_links_after_a_renewal(
+      @TempDir Path dir) throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    WanConfig expired = ownCa(ca, "w").build();
+    ca.issue("w", it -> it.notBefore(Instant.EPOCH).notAfter(Instant.EPOCH.plusSeconds(1)));
+    GossipNode west = start(member("west", "w").wan(expired));
+    GossipNode east = start(member("east", "e").wan(ownCa(ca, "e").join(at(west)).build()));
+
+    awaitProblem(west, "w.pem expired at 1970-01-01T00:00:01Z");
+    awaitProblem(east, "the peer's certificate has expired");
+    assertThat(west.metrics().join())
+        .anyMatch(metric -> metric.name().equals("paceline.wan.problems") && metric.value() > 0)
+        .anyMatch(metric -> metric.name().contains("tls.expiry") && metric.value() == 1);
+
+    ca.issue("w");
+    await(() -> !east.wan().datacenters().isEmpty());
+  }
+
+  @Test
+  void a_node_does_not_start_with_a_certificate_of_another_ca(@TempDir Path dir) throws Exception {
+    WanConfig wan = tls(new TestCa(dir, "ca"), new TestCa(dir, "foreign"), "w").build();
+
+    assertThatThrownBy(() -> start(member("west", "w").wan(wan)))
+        .hasMessageContaining("w.pem is issued by \"CN=foreign\"");
+  }
+
+  @Test
+  void addresses_that_cannot_work_are_rejected(@TempDir Path dir) throws Exception {
+    WanConfig.Builder vpn = ownCa(new TestCa(dir, "ca"), "w").bind("198.51.100.1", 8302);
+    GossipConfig.Builder wildcard =
+        member("west", "w")
+            .bind("0.0.0.0", 7946)
+            .advertise(new InetSocketAddress("192.0.2.1", 7946));
+
+    assertThatThrownBy(wildcard.wan(vpn.build())::build)
+        .hasMessageContaining("must be the gossip address (192.0.2.1)");
+    assertThatThrownBy(wildcard.wan(vpn.bind("192.0.2.1", 7946).build())::build)
+        .hasMessageContaining("must differ from the gossip port");
+    assertThatThrownBy(() -> candidate().advertise("0.0.0.0")).hasMessageContaining("wildcard");
+    assertThatThrownBy(
+            member("west", "w").wan(candidate().join(List.of("192.0.2.1")).build())::build)
+        .hasMessageContaining("a link to 192.0.2.1 needs a CA");
+  }
+
+  @Test
+  @Promise("W1")
+  void verifies_the_datacenter_in_the_certificates_of_clients_and_servers(@TempDir Path dir)
+      throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    WanConfig.Builder east = tls(ca, ca, "gateway.East.paceline");
+    GossipNode server = start(member("north", "n").wan(east.build()));
+    WanConfig strict =
+        tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
+    GossipNode west = start(member("west", "w").wan(strict));
+    GossipNode client = start(member("south", "s").wan(east.join(at(west)).build()));
+    start(member("east", "e").wan(east.build()));
+
+    awaitProblem(server, "lacks the DNS name gateway.north.paceline");
+    awaitProblem(client, "lacks the DNS name gateway.south.paceline");
+    await(() -> !west.wan().datacenters().isEmpty());
+    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+  }
+
+  private static WanConfig.Builder tls(TestCa trusted, TestCa issuer, String name)
+      throws IOException {
+    TestCa.Issued issued = issuer.issue(name);
+    return candidate()
+        .caFile(trusted.file())
+        .certificateFile(issued.certificate())
+        .keyFile(issued.key());
+  }
+
+  private static WanConfig.Builder ownCa(TestCa ca, String name) throws IOException {
+    return tls(ca, ca, name);
+  }
+}
