@@ -147,6 +147,9 @@ final class Dissemination {
     } else {
       gossipRounds(nowNanos, member -> isPeerUp(member) || isRecentlyDead(nowNanos, member));
     }
+    if (!hasBroadcasts()) {
+      core.table.restartTurns(this::isPeerUp);
+    }
     arm(nowNanos);
   }
 

@@ -19,7 +19,7 @@ public enum Mechanism {
   UNKNOWN_PINGERS,
   /** Rule M7: the first broadcast after an idle interval does not wait for a tick. */
   IMMEDIATE_GOSSIP,
-  /** Rule M8: a burst of joins triggers a push/pull, and gossip targets rotate. */
+  /** Rules M8 and M19: a burst of joins triggers a push/pull, and gossip targets rotate. */
   JOIN_BURSTS,
   /** Rule M3: the member that has been silent longest is probed next. */
   LONGEST_SILENT_FIRST,

@@ -284,6 +284,13 @@ final class MemberTable {
     return chosen;
   }
 
+  /** Lets {@link #inTurn} continue after a random member that passes the filter (rule M19). */
+  void restartTurns(Predicate<SwimMember> filter) {
+    for (Slot drawn : index.byName.random(random, 1, slot -> filter.test(slot.member()))) {
+      gossipRound.position = drawn.number();
+    }
+  }
+
   /**
    * Returns a random member that was declared dead at or after the given time, or null if there is
    * none.

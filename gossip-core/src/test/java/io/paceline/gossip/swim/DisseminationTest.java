@@ -13,7 +13,9 @@ import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Promise;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How broadcasts spread (SWIM section 4.1; wire reference, section 6.6). */
@@ -71,6 +73,24 @@ class DisseminationTest {
     a.pass(30_000);
     long sent = a.out.messages(Alive.class).stream().filter(m -> m.node().equals("b")).count();
     assertThat(sent).isEqualTo(SwimMath.retransmitLimit(4, 2));
+  }
+
+  /** Each broadcast takes two rounds of three turns, but is sent only four times. */
+  @Test
+  @Promise("M19")
+  void successive_broadcasts_do_not_all_leave_out_the_same_peers() {
+    a.knows("b", "c", "d", "e", "f", "g");
+    a.passAcking(30_000);
+    a.out.clear();
+    for (int incarnation = 2; incarnation <= 20; incarnation++) {
+      a.receive(B, alive(incarnation, "b"));
+      a.passAcking(1_000);
+    }
+    Stream<PeerAddress> targets =
+        a.out.packets.stream()
+            .filter(packet -> packet.parts().get(0) instanceof Alive)
+            .map(RecordingOutbox.Packet::to);
+    assertThat(targets.distinct()).hasSize(6);
   }
 
   @Test
