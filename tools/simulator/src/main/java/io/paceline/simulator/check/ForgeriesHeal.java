@@ -23,16 +23,20 @@ import java.util.Set;
  */
 public final class ForgeriesHeal implements Checker {
   private static final Duration HEALING = Duration.ofMinutes(1);
-  private static final Duration SPREADING = Duration.ofSeconds(1);
 
-  /** Gossip misses a member now and then, and no push/pull repairs a query. */
+  /** Longer than the timeout of a key operation, which reports its responses only when it ends. */
+  private static final Duration SPREADING = Duration.ofSeconds(7);
+
+  /**
+   * One of this many broadcasts must reach each member. Among nine healthy members, about one
+   * broadcast in twenty misses one of them, and no push/pull repairs a query.
+   */
   private static final int ATTEMPTS = 3;
 
   private final Simulation simulation;
-  private final Set<VirtualNode> reached = new HashSet<>(); // looked up only
+  private final Set<String> reached = new HashSet<>(); // looked up only
+  private final Set<String> responded = new HashSet<>(); // looked up only
   private int rounds;
-  private String eventName = "";
-  private boolean allResponded;
 
   /** Watches the simulation, all of whose nodes must be up for {@link #verify}. */
   public ForgeriesHeal(Simulation simulation) {
@@ -70,32 +74,34 @@ public final class ForgeriesHeal implements Checker {
     node.command(
         new Command.Register(
             ServiceInstance.builder("healed").node(node.name()).port(rounds).build()));
+    reached.clear();
+    responded.clear();
     for (int i = 0; i < ATTEMPTS; i++) {
-      if (reachesAll(node)) {
+      node.command(new Command.FireEvent(eventName(), Bytes.EMPTY, false));
+      node.command(new Command.OperateKeys(rounds, KeyOperation.LIST, Bytes.EMPTY));
+      if (simulation.runUntil(() -> hasAll(reached) && hasAll(responded), SPREADING)) {
         return;
       }
     }
     throw simulation.broken(
-        node, "its " + (allResponded ? "event" : "key operation") + " misses a member");
+        node, "its " + (hasAll(responded) ? "events" : "key operations") + " all miss a member");
   }
 
-  private boolean reachesAll(VirtualNode node) {
-    eventName = "healed-" + ++rounds;
-    reached.clear();
-    allResponded = false;
-    node.command(new Command.FireEvent(eventName, Bytes.EMPTY, false));
-    node.command(new Command.OperateKeys(rounds, KeyOperation.LIST, Bytes.EMPTY));
-    return simulation.runUntil(
-        () -> allResponded && reached.size() == simulation.nodes().size(), SPREADING);
+  private String eventName() {
+    return "healed-" + rounds;
+  }
+
+  private boolean hasAll(Set<String> names) {
+    return simulation.nodes().stream().allMatch(node -> names.contains(node.name()));
   }
 
   @Override
   public void onEvent(VirtualNode node, EngineEvent event) {
     if (event instanceof EngineEvent.UserEventReceived received
-        && received.event().name().equals(eventName)) {
-      reached.add(node);
+        && received.event().name().equals(eventName())) {
+      reached.add(node.name());
     } else if (event instanceof EngineEvent.KeysOperated operated && operated.token() == rounds) {
-      allResponded = operated.responses().unresponsive().isEmpty();
+      responded.addAll(operated.responses().responses().keySet());
     }
   }
 }
