@@ -17,6 +17,9 @@ public final class Bounds {
   /** Until a member and its peers see each other as alive again after an outage. */
   static final long REJOIN_MILLIS = 10_000;
 
+  /** How long a starting member may repeat the denial of a peer that took a cut for a crash. */
+  static final long COPIED_DENIAL_MILLIS = 2_000;
+
   /** Until a silent link between datacenters counts as down. */
   static final long LINK_SILENCE_MILLIS = 5_000;
 

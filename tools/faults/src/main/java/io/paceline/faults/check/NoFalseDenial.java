@@ -21,13 +21,17 @@ import java.util.function.Predicate;
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
  * off or has lost a source must say that it does not know. The one exception is a member that is
  * cut off while it has only one peer left: it takes the loss of its last peer for a crash (rule
- * F4), and a gateway passes that on to the other datacenter. And a member need not know what began
- * in another datacenter while their link was down (rule X4). An announced restart of the owner
- * interrupts the promise only after the grace period, if nothing disturbs it.
+ * F4). A gateway passes that on to the other datacenter, and any member to a peer that starts just
+ * as the cut heals. And a member need not know what began in another datacenter while their link
+ * was down (rule X4). An announced restart of the owner interrupts the promise only after the grace
+ * period, if nothing disturbs it.
  */
 final class NoFalseDenial implements Guarantee {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
       Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
+
+  private static final Set<Outage.Kind> BEFORE_A_JOIN =
+      Set.of(Outage.Kind.UNREACHABLE, Outage.Kind.DOWN, Outage.Kind.STARTING);
 
   private record Key(Observer observer, String service) {}
 
@@ -80,7 +84,20 @@ final class NoFalseDenial implements Guarantee {
   private static boolean affects(GroundTruth truth, Outage cut, Answered answer) {
     return answer.untilMillis() >= cut.atMillis()
         && answer.atMillis() < cut.untilMillis() + Bounds.REJOIN_MILLIS
-        && (answer.observer().host().equals(cut.host()) || mayExport(truth, cut.host(), answer));
+        && (answer.observer().host().equals(cut.host())
+            || mayExport(truth, cut.host(), answer)
+            || mayHaveCopied(truth, cut, answer));
+  }
+
+  /** Returns whether the answering member may just have loaded the catalog of the cut-off one. */
+  private static boolean mayHaveCopied(GroundTruth truth, Outage cut, Answered answer) {
+    String host = answer.observer().host();
+    return truth.peers(cut.host()).contains(host)
+        && answer.untilMillis() >= cut.untilMillis()
+        && truth.outages(host).stream()
+            .filter(outage -> BEFORE_A_JOIN.contains(outage.kind()))
+            .map(outage -> answer.atMillis() - outage.untilMillis())
+            .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_DENIAL_MILLIS);
   }
 
   /** Returns whether the answer may repeat what this gateway believes about one of its peers. */

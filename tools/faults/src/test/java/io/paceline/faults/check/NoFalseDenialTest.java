@@ -67,6 +67,17 @@ class NoFalseDenialTest {
   }
 
   @Test
+  void a_member_that_starts_as_that_cut_heals_may_briefly_repeat_the_denial() {
+    history.add(new Watching(0, OWNER, List.of()));
+    history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
+    history.outage(10, 31, "peer", Outage.Kind.DOWN).outage(15, 30, "third", Outage.Kind.CUT_OFF);
+    history.outage(50, 60, "peer", Outage.Kind.DOWN).outage(55, 70, "third", Outage.Kind.CUT_OFF);
+
+    assertThat(history.answers(PEER, DENIED, 32, 33, 61).violations(guarantee))
+        .containsExactly(33, 61);
+  }
+
+  @Test
   void only_a_gateway_may_pass_such_a_denial_on_to_the_other_datacenter() {
     history.add(new Watching(0, OWNER, List.of()));
     history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
