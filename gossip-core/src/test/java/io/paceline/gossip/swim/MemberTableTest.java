@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +21,7 @@ class MemberTableTest {
   }
 
   @Test
+  @Promise("M19")
   void every_member_is_selected_once_before_any_is_repeated() {
     for (String name : List.of("a", "b", "c", "d", "e", "f", "g")) {
       put(name, SwimState.ALIVE);
