@@ -5,7 +5,7 @@ COPY deploy/launcher /build
 COPY sidecar/target/paceline.jar /build/plain.jar
 # The image has no shell for the launcher's script, so the jar itself is the command: the kernel appends its path to the JVM's options.
 RUN echo '#!/opt/paceline/bin/java @/opt/paceline/lib/jvm.options' | cat - /build/plain.jar > /build/paceline.jar
-# Only a host's locale can select the legacy East Asian encodings (1 MB), and the image has no locales.
+# Only a host's locale can select the legacy East Asian encodings (1 MB), and the image has only UTF-8.
 RUN /build/build /build/paceline.jar /opt/paceline 'regex:/java.base/sun/nio/cs/(Big5|EUC_|GB|HKSCS|JIS_|Johab|MS932|PCK|SJIS).*' \
  && cd /opt/paceline && rm lib/classlist lib/archive-classes bin/paceline \
  && echo -jar >> lib/jvm.options && chmod 755 lib/paceline.jar && ln -s ../lib/paceline.jar bin/paceline
@@ -15,6 +15,7 @@ RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/l
  && ! grep 'not found' /libraries | grep -v libjvm.so \
  && grep -o '/[^ :]*\.so[^ :]*' /libraries | grep -v ^/opt | sort -u | xargs -I FILE install -D FILE /root-of-image/FILE \
  && install -d /root-of-image/etc && echo 'paceline:x:65532:65532::/var/lib/paceline:' > /root-of-image/etc/passwd \
+ && install -D -m 0644 /usr/lib/locale/C.utf8/LC_CTYPE /root-of-image/usr/lib/locale/C.utf8/LC_CTYPE \
  && install -d -m 1777 /root-of-image/tmp \
  && install -d -m 0700 -o 65532 -g 65532 /root-of-image/var/lib/paceline
 
@@ -26,5 +27,7 @@ USER 65532:65532
 VOLUME /var/lib/paceline
 EXPOSE 7946/tcp 7946/udp 8500/tcp 8600/tcp 8600/udp
 ENV PATH=/opt/paceline/bin
+# Without a locale, the JVM decodes arguments and file names as ASCII.
+ENV LC_CTYPE=C.UTF-8
 ENTRYPOINT ["paceline"]
 CMD ["agent", "--data-dir", "/var/lib/paceline"]

@@ -62,7 +62,7 @@ class ContainersIT {
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
       tool(b, "register", "--name", "web", "--port", "8001");
-      tool(c, "register", "--name", "web", "--port", "8002");
+      tool(c, "register", "--name", "web", "--port", "8002", "--tag", "Zürich");
       await().atMost(PATIENCE).until(() -> ports(a), List.of("8001", "8002")::equals);
       assertAnswersAtMappedPorts(a);
       await().atMost(PATIENCE).until(() -> members(serf, "alive"), alive -> alive == 4);
@@ -105,7 +105,7 @@ class ContainersIT {
   private static void assertAnswersAtMappedPorts(PacelineContainer agent) throws IOException {
     try (InputStream body =
         agent.httpUri().resolve("/v1/catalog/service/web").toURL().openStream()) {
-      assertThat(new String(body.readAllBytes(), UTF_8)).contains("8001", "8002");
+      assertThat(new String(body.readAllBytes(), UTF_8)).contains("8001", "8002", "Zürich");
     }
     SimpleResolver resolver = new SimpleResolver(agent.dnsAddress());
     resolver.setTCP(true);

@@ -65,7 +65,7 @@ public enum RealProgram {
   /** Tests use it by way of {@link DockerEngine}. */
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
   /** The files of an image with a JDK, as a tar: what a Dockerfile would pull. */
-  JDK_ROOT("jdk-root", "17.3", "JDK_ROOT"),
+  JDK_ROOT("jdk-root", "17.4", "JDK_ROOT"),
   /** A folder: the home of a JDK 25. */
   JDK_25("jdk", "25", "JDK_25_DIR"),
   /** Makes the launcher smaller. */
