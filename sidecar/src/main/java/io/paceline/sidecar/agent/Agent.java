@@ -294,6 +294,7 @@ public final class Agent implements AutoCloseable {
   /** Returns what an operator has to correct at this agent. */
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
+    files.diskProblem().ifPresent(problems::add);
     problems.addAll(certificates.problems());
     paceline
         .consul()

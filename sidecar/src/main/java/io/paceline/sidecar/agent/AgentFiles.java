@@ -2,10 +2,13 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,13 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files that the agent reads while it runs: the configuration, the service files, and the
- * tokens and keys. It reloads them on request, and knows which of them are invalid. Thread-safe.
+ * tokens and keys. It reloads them on request, and knows which of them are invalid. It also notices
+ * a full disk under the data directory. Thread-safe.
  */
 final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
 
   /** A file of secrets is otherwise read only when it is used, which may be rare. */
   private static final long CHECK_SECONDS = 10;
+
+  private static final long FREE_BYTES_MIN = 1 << 20;
 
   private final AgentOptions options;
   private final Optional<DefinedServices> services;
@@ -32,12 +38,18 @@ final class AgentFiles implements AutoCloseable {
   // Written only on that thread.
   private volatile List<String> secretErrors = List.of();
   private volatile List<String> configErrors = List.of();
+  private volatile Optional<String> diskProblem = Optional.empty();
 
   AgentFiles(AgentOptions options, Optional<DefinedServices> services) {
     this.options = options;
     this.services = services;
     if (options.files().hasSecrets()) {
       thread.scheduleWithFixedDelay(this::readSecrets, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+    Optional<Path> data = options.get(Settings.DATA_DIR);
+    if (data.isPresent()) {
+      thread.scheduleWithFixedDelay(
+          () -> checkDisk(data.get().toFile()), 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -50,6 +62,11 @@ final class AgentFiles implements AutoCloseable {
   List<String> problems() {
     List<String> ofServices = services.map(DefinedServices::problems).orElse(List.of());
     return Stream.of(configErrors, ofServices, secretErrors).flatMap(List::stream).toList();
+  }
+
+  /** Returns a message if the disk of the data directory was full at the last check. */
+  Optional<String> diskProblem() {
+    return diskProblem;
   }
 
   /** Reads all files now, and logs the outcome. */
@@ -80,6 +97,15 @@ final class AgentFiles implements AutoCloseable {
       log.error("reload failed in part: {}", String.join("; ", errors));
     }
     return new ReloadReport(outcome, errors);
+  }
+
+  private void checkDisk(File directory) {
+    // Some file systems, such as ramfs, report no sizes at all.
+    boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < FREE_BYTES_MIN;
+    diskProblem =
+        full
+            ? Optional.of("the disk of " + directory + " is full, so registrations may fail")
+            : Optional.empty();
   }
 
   private void readSecrets() {

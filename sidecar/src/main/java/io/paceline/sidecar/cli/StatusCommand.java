@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Say whether the agent is well.",
-      "An agent is well if its catalog is current, no firewall blocks its gossip, its files and certificates are valid, and"
+      "An agent is well if its catalog is current, no firewall blocks its gossip, its files and certificates are valid, its disk is not full, and"
           + " Consul, if it is used, has its services. Otherwise the command lists the problems"
           + " and exits with code 11. Failed members, the services that are down with them,"
           + " unhealthy instances and senders with another gossip key"

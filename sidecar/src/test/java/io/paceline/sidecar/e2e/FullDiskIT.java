@@ -1,0 +1,40 @@
+package io.paceline.sidecar.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.testing.Interop;
+import io.paceline.testing.IsolatedHost;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The packaged agent, with its data directory on a file system that has no room. */
+@Interop
+class FullDiskIT {
+  @Test
+  void the_status_reports_a_full_disk_until_it_has_room_again() throws IOException {
+    try (IsolatedHost host = new IsolatedHost()) {
+      host.check("mkdir", "/run/disk");
+      host.check("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", "/run/disk");
+      host.check("fallocate", "--length", "4M", "/run/disk/filler");
+      host.start(paceline("agent --node a --bind 127.0.0.1 --data-dir /run/disk/data"));
+      awaitStatus(host, "- the disk of /run/disk/data is full");
+
+      host.check("rm", "/run/disk/filler");
+      awaitStatus(host, "a is well.");
+    }
+  }
+
+  private static void awaitStatus(IsolatedHost host, String text) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> assertThat(host.run(paceline("status"))).contains(text));
+  }
+
+  private static String[] paceline(String arguments) {
+    return PacelineJar.command(List.of(arguments.split(" "))).command().toArray(String[]::new);
+  }
+}
