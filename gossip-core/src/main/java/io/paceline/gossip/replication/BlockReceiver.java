@@ -68,7 +68,7 @@ final class BlockReceiver {
 
   /** Merges the blocks that arrived before their owner was known as a member. */
   void onOwnerUp(long nowNanos, String owner) {
-    onBlocks(nowNanos, null, new Blocks(early.take(owner), true));
+    onBlocks(nowNanos, null, new Blocks(early.take(nowNanos, owner), true));
   }
 
   void onBlocks(long nowNanos, @Nullable CatalogPeer sender, Blocks message) {
@@ -101,7 +101,7 @@ final class BlockReceiver {
       }
       case KNOWN -> notifyIfStaleEpoch(sender, block);
       case NEEDS_WHOLE -> requestWhole(sender, block);
-      case UNKNOWN_OWNER -> onUnknownOwner(block, broadcast);
+      case UNKNOWN_OWNER -> onUnknownOwner(nowNanos, block, broadcast);
       case REFUSED -> onRefused(nowNanos, block);
     }
     return outcome == Outcome.CHANGED;
@@ -124,10 +124,10 @@ final class BlockReceiver {
     }
   }
 
-  private void onUnknownOwner(LogBlock block, boolean broadcast) {
+  private void onUnknownOwner(long nowNanos, LogBlock block, boolean broadcast) {
     counters.increment(CatalogCounter.UNKNOWN_OWNER);
     if (broadcast) {
-      early.add(block);
+      early.add(nowNanos, block);
     }
   }
 
@@ -175,33 +175,45 @@ final class BlockReceiver {
    * the limit, the oldest owner is evicted.
    */
   private static final class EarlyBlocks {
-    private final Map<String, List<LogBlock>> byOwner = new LinkedHashMap<>();
+    /**
+     * An owner that takes longer to appear may have been cut off, and have changed its log since.
+     */
+    private static final long AGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Received(long atNanos, LogBlock block) {}
+
+    private final Map<String, List<Received>> byOwner = new LinkedHashMap<>();
     private int count;
     private long bytes;
 
-    void add(LogBlock block) {
+    void add(long nowNanos, LogBlock block) {
       if (BlockPacker.bytes(block) > CatalogLimits.EARLY_BYTES) {
         return;
       }
-      byOwner.computeIfAbsent(block.owner(), owner -> new ArrayList<>()).add(block);
+      byOwner
+          .computeIfAbsent(block.owner(), owner -> new ArrayList<>())
+          .add(new Received(nowNanos, block));
       count++;
       bytes += BlockPacker.bytes(block);
       while (count > CatalogLimits.EARLY_BLOCKS || bytes > CatalogLimits.EARLY_BYTES) {
-        take(byOwner.keySet().iterator().next());
+        take(nowNanos, byOwner.keySet().iterator().next());
       }
     }
 
-    /** Removes and returns the buffered blocks of an owner. */
-    List<LogBlock> take(String owner) {
-      List<LogBlock> blocks = byOwner.remove(owner);
+    /** Removes the buffered blocks of an owner, and returns the recent ones. */
+    List<LogBlock> take(long nowNanos, String owner) {
+      List<Received> blocks = byOwner.remove(owner);
       if (blocks == null) {
         return List.of();
       }
       count -= blocks.size();
-      for (LogBlock block : blocks) {
-        bytes -= BlockPacker.bytes(block);
+      for (Received received : blocks) {
+        bytes -= BlockPacker.bytes(received.block());
       }
-      return blocks;
+      return blocks.stream()
+          .filter(received -> nowNanos - received.atNanos() <= AGE_MAX_NANOS)
+          .map(Received::block)
+          .toList();
     }
   }
 }
