@@ -431,7 +431,10 @@ public final class CatalogProtocol {
     if (sender == null) {
       counters.increment(CatalogCounter.UNKNOWN_SENDER);
     } else if (message instanceof Digest digest && digest.asks()) {
-      Completeness own = local.isPublished() ? catchUp.completeness() : Completeness.UNSTATED;
+      Completeness own =
+          local.isPublished()
+              ? catchUp.completeness(returned.isWaitingForOwners(nowNanos))
+              : Completeness.UNSTATED;
       antiEntropy.onAskingDigest(sender, digest, own);
     } else if (message instanceof Digest digest) {
       antiEntropy.onDigest(sender, digest);

@@ -104,12 +104,16 @@ final class CatchUp {
         && nowNanos - caughtUpSinceNanos >= DOUBT_WAIT_NANOS;
   }
 
-  /** Returns what this node tells a peer that catches up. */
-  Completeness completeness() {
+  /**
+   * Returns what this node tells a peer that catches up.
+   *
+   * @param awaitsOwners see {@link ReturnedOwners#isWaitingForOwners}
+   */
+  Completeness completeness(boolean awaitsOwners) {
     if (!knowsMembers || (running && membersSpreading)) {
       return Completeness.UNSTATED;
     }
-    return running ? Completeness.PARTIAL : Completeness.COMPLETE;
+    return running || awaitsOwners ? Completeness.PARTIAL : Completeness.COMPLETE;
   }
 
   /**

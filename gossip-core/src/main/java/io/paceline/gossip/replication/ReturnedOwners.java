@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A log is shown when it has reached a state that its owner has reported since the return. The
  * report of a peer with a complete catalog counts too. It confirms many logs at once after a
  * partition, and those of owners that only other members can reach.
+ *
+ * <p>The owners get a short time to respond first. Meanwhile, a peer that only repeats the kept
+ * state confirms nothing, because it may have missed the same changes. Nor does this member call
+ * its own catalog complete, because a starting peer would then deny the services of the hidden
+ * logs.
  */
 final class ReturnedOwners {
   private static final int OWNERS_PER_ROUND = 16;
@@ -31,12 +36,17 @@ final class ReturnedOwners {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** Later returns do not extend the wait, so that a large partition heals in bulk. */
+  private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
+
   private static final class Unconfirmed {
     final OwnerLog log;
+    final LogState kept;
     @Nullable LogState reported;
 
     Unconfirmed(OwnerLog log) {
       this.log = log;
+      this.kept = LogState.of(log);
     }
   }
 
@@ -51,6 +61,7 @@ final class ReturnedOwners {
   private final Map<String, Unconfirmed> byOwner = new LinkedHashMap<>();
 
   private @Nullable Timer round;
+  private long firstReturnNanos;
 
   ReturnedOwners(
       DeadlineQueue timers,
@@ -72,9 +83,15 @@ final class ReturnedOwners {
       askOwner(kept);
     }
     if (byOwner.size() == 1) {
+      firstReturnNanos = nowNanos;
       backoff.reset();
       retryAt(nowNanos + backoff.nextNanos());
     }
+  }
+
+  /** Returns whether a log is hidden, and the owners still have time to respond themselves. */
+  boolean isWaitingForOwners(long nowNanos) {
+    return !byOwner.isEmpty() && nowNanos - firstReturnNanos < OWNER_WAIT.toNanos();
   }
 
   /** Stops waiting for a member, because its log is shown, or it is down or has no catalog. */
@@ -94,7 +111,11 @@ final class ReturnedOwners {
     boolean reports = false;
     for (LogState state : summary.logs()) {
       Unconfirmed pending = byOwner.get(state.owner());
-      if (pending != null && (complete || state.owner().equals(summary.sender()))) {
+      if (pending == null) {
+        continue;
+      }
+      boolean premature = isWaitingForOwners(nowNanos) && !state.isAheadOf(pending.kept);
+      if (state.owner().equals(summary.sender()) || (complete && !premature)) {
         reports = true;
         pending.reported = state;
         showIfCurrent(nowNanos, pending);

@@ -77,6 +77,51 @@ class ReturnedOwnersTest {
   }
 
   @Test
+  @Promise("F5")
+  void a_peer_that_has_missed_the_same_change_does_not_bring_an_old_instance_back() {
+    reader.catalog.onMemberDown(cluster.now(), "n1");
+    owner.catalog.onMemberDown(cluster.now(), "n2");
+    owner.catalog.onMemberDown(cluster.now(), "n3");
+    owner.deregister("w1");
+    cluster.runFor(SETTLED);
+    cluster.notifyUp(reader, owner, false);
+    cluster.runFor(Duration.ofSeconds(1));
+    assertThat(reader.shown()).isEmpty();
+
+    cluster.notifyUp(owner, reader, false);
+    cluster.runUntil(all -> !reader.shown().isEmpty(), SETTLED);
+    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+  }
+
+  @Test
+  void a_peer_confirms_an_unchanged_log_if_the_owner_stays_silent() {
+    reader.catalog.onMemberDown(cluster.now(), "n1");
+    owner.catalog.onMemberDown(cluster.now(), "n2");
+    cluster.notifyUp(reader, owner, false);
+    cluster.runUntil(all -> !reader.shown().isEmpty(), SETTLED);
+    assertThat(reader.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+  }
+
+  @Test
+  @Promise("F5")
+  void a_starting_member_does_not_take_a_catalog_with_a_hidden_log_for_complete() {
+    cluster.notifyDown("n1");
+    owner.catalog.onMemberDown(cluster.now(), "n2");
+    cluster.notifyUp(reader, owner, false);
+    Node joiner = cluster.start("n4", 0);
+    cluster.notifyUp(joiner, owner, false);
+    cluster.notifyUp(joiner, reader, false);
+    cluster.notifyUp(reader, joiner, false);
+    joiner.catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofSeconds(1));
+    assertThat(joiner.catalog.isCatchingUp()).isTrue();
+
+    cluster.notifyUp(owner, joiner, false);
+    cluster.runUntil(all -> !joiner.catalog.isCatchingUp(), SETTLED);
+    assertThat(joiner.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+  }
+
+  @Test
   void a_peer_that_is_behind_itself_confirms_nothing() {
     cluster.kill(owner);
     reader.catalog.onMemberDown(cluster.now(), "n1");
@@ -84,6 +129,16 @@ class ReturnedOwnersTest {
     cluster.notifyUp(reader, owner, false);
     cluster.runFor(SETTLED);
     assertThat(reader.shown()).isEmpty();
+  }
+
+  @Test
+  void a_broadcast_that_arrived_long_before_its_owner_is_not_applied() {
+    Node late = cluster.start("n4", 0);
+    cluster.notifyUp(owner, late, false);
+    owner.register("mail", "m1");
+    cluster.runFor(SETTLED);
+    cluster.notifyUp(late, owner, false);
+    assertThat(late.shown()).isEmpty();
   }
 
   @Test

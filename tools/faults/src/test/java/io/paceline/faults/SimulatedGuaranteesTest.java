@@ -37,7 +37,9 @@ class SimulatedGuaranteesTest {
   @ParameterizedTest(name = "{1}")
   @CsvSource({
     "959058705635, a host reboots while its watcher is paused",
-    "959058705720, a member that can only receive is paused"
+    "959058705720, a member that can only receive is paused",
+    "571883184650, a peer has missed the same change of a returned owner",
+    "15959, a broadcast arrives long before its owner"
   })
   void the_guarantees_hold_for_seeds_that_once_failed(long seed, String situation) {
     Verdict verdict = Verdict.ofAnswers(new SimulatedHistory(seed, 3).facts());
