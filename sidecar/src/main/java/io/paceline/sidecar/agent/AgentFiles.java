@@ -64,7 +64,7 @@ final class AgentFiles implements AutoCloseable {
     return Stream.of(configErrors, ofServices, secretErrors).flatMap(List::stream).toList();
   }
 
-  /** Returns a message if the disk of the data directory was full at the last check. */
+  /** Returns a message if the disk that holds the data directory was full at the last check. */
   Optional<String> diskProblem() {
     return diskProblem;
   }
@@ -104,7 +104,8 @@ final class AgentFiles implements AutoCloseable {
     boolean full = directory.getTotalSpace() > 0 && directory.getUsableSpace() < FREE_BYTES_MIN;
     diskProblem =
         full
-            ? Optional.of("the disk of " + directory + " is full, so registrations may fail")
+            ? Optional.of(
+                "the disk that holds " + directory + " is full, so registrations may fail")
             : Optional.empty();
   }
 

@@ -20,7 +20,7 @@ class FullDiskIT {
       host.check("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", "/run/disk");
       host.check("fallocate", "--length", "4M", "/run/disk/filler");
       host.start(paceline("agent --node a --bind 127.0.0.1 --data-dir /run/disk/data"));
-      awaitStatus(host, "- the disk of /run/disk/data is full");
+      awaitStatus(host, "- the disk that holds /run/disk/data is full");
 
       host.check("rm", "/run/disk/filler");
       awaitStatus(host, "a is well.");
