@@ -60,7 +60,7 @@ sealed interface CatalogMessage {
      * holds back its own log.
      */
     UNSTATED,
-    /** The sender is still catching up, or waits for owners that have just returned. */
+    /** The sender is still catching up, or is waiting for owners that have just returned. */
     PARTIAL,
     /** The sender has the logs of the whole cluster. */
     COMPLETE

@@ -9,6 +9,7 @@ import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ final class CatchUp {
 
   private boolean running;
   private boolean paging;
+  private boolean unanswered;
   private boolean knowsMembers = true;
   private boolean membersSpreading;
   private @Nullable Target target;
@@ -166,6 +168,7 @@ final class CatchUp {
       }
       return;
     }
+    unanswered = false;
     if (firstResponseNanos == null) {
       firstResponseNanos = nowNanos;
     }
@@ -249,11 +252,24 @@ final class CatchUp {
       end(); // as it would if they were declared dead
       return;
     }
+    if (unanswered && !matched.isEmpty()) {
+      askMatchedPeerAgain();
+    }
+    unanswered = true;
     CatalogPeer peer =
         peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
     if (peer != null) {
       antiEntropy.compareWith(peer, true);
       askAt(nowNanos + backoff.nextNanos());
+    }
+  }
+
+  /** The remaining peers may be unreachable, and a partial catalog may be complete by now. */
+  private void askMatchedPeerAgain() {
+    Collections.rotate(matched, 1);
+    CatalogPeer peer = peers.capable(matched.get(0));
+    if (peer != null) {
+      antiEntropy.compareWith(peer, true);
     }
   }
 

@@ -43,6 +43,7 @@ final class ReturnedOwners {
     final OwnerLog log;
     final LogState kept;
     @Nullable LogState reported;
+    boolean ownerHasReported;
 
     Unconfirmed(OwnerLog log) {
       this.log = log;
@@ -85,7 +86,7 @@ final class ReturnedOwners {
     if (byOwner.size() == 1) {
       firstReturnNanos = nowNanos;
       backoff.reset();
-      retryAt(nowNanos + backoff.nextNanos());
+      retryAfter(nowNanos, backoff.nextNanos());
     }
   }
 
@@ -108,22 +109,29 @@ final class ReturnedOwners {
    */
   void onSummary(long nowNanos, Summary summary, boolean requested) {
     boolean complete = summary.completeness() == Completeness.COMPLETE;
-    boolean reports = false;
+    boolean hasChanges = false;
     for (LogState state : summary.logs()) {
       Unconfirmed pending = byOwner.get(state.owner());
       if (pending == null) {
         continue;
       }
-      boolean premature = isWaitingForOwners(nowNanos) && !state.isAheadOf(pending.kept);
-      if (state.owner().equals(summary.sender()) || (complete && !premature)) {
-        reports = true;
+      hasChanges |= state.isAheadOf(pending.kept);
+      boolean fromOwner = state.owner().equals(summary.sender());
+      if (fromOwner || (complete && !mayHaveMissedChanges(nowNanos, state, pending))) {
+        pending.ownerHasReported |= fromOwner;
         pending.reported = state;
         showIfCurrent(nowNanos, pending);
       }
     }
-    if (reports && requested && complete) {
-      retryAt(nowNanos + RETRY.toNanos()); // an earlier request would transfer many logs twice
+    if (hasChanges && requested && summary.completeness() != Completeness.UNSTATED) {
+      retryAfter(nowNanos, RETRY.toNanos()); // an earlier request would transfer many logs twice
     }
+  }
+
+  private boolean mayHaveMissedChanges(long nowNanos, LogState peerState, Unconfirmed pending) {
+    return pending.ownerHasReported
+        ? requireNonNull(pending.reported).isAheadOf(peerState)
+        : isWaitingForOwners(nowNanos) && !peerState.isAheadOf(pending.kept);
   }
 
   /** Shows the logs that have become current, after these blocks were merged or rejected. */
@@ -158,14 +166,20 @@ final class ReturnedOwners {
       byOwner.remove(pending.log.owner());
       byOwner.put(pending.log.owner(), pending);
     }
-    retryAt(nowNanos + backoff.nextNanos());
+    retryAfter(nowNanos, backoff.nextNanos());
   }
 
   private void askOwner(OwnerLog log) {
     antiEntropy.askOwner(requireNonNull(peers.capable(log.owner())), log);
   }
 
-  private void retryAt(long atNanos) {
+  /** Schedules the next round. Quick rounds start again as soon as peers may confirm every log. */
+  private void retryAfter(long nowNanos, long delayNanos) {
+    long atNanos = nowNanos + delayNanos;
+    if (isWaitingForOwners(nowNanos) && !isWaitingForOwners(atNanos)) {
+      atNanos = firstReturnNanos + OWNER_WAIT.toNanos();
+      backoff.reset();
+    }
     if (round != null) {
       round.cancel();
     }

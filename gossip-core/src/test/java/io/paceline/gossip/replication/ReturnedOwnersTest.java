@@ -2,10 +2,13 @@ package io.paceline.gossip.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReturnedOwnersTest {
   private static final Duration SETTLED = Duration.ofSeconds(20);
   private static final Duration ROUND_TRIPS = Duration.ofMillis(20);
+  private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
 
   private final VirtualCatalogs cluster = new VirtualCatalogs(1);
   private final Node owner;
@@ -72,7 +76,7 @@ class ReturnedOwnersTest {
     owner.deregister("w1");
     cluster.runFor(SETTLED);
     cluster.notifyUp(reader, owner, false);
-    cluster.runUntil(all -> view("web").isAbsent(), SETTLED);
+    cluster.runUntil(all -> view("web").isAbsent(), OWNER_WAIT);
     assertThat(reader.shown()).containsExactly("db/n1/d1:80");
   }
 
@@ -98,26 +102,42 @@ class ReturnedOwnersTest {
     reader.catalog.onMemberDown(cluster.now(), "n1");
     owner.catalog.onMemberDown(cluster.now(), "n2");
     cluster.notifyUp(reader, owner, false);
-    cluster.runUntil(all -> !reader.shown().isEmpty(), SETTLED);
+    cluster.runUntil(all -> !reader.shown().isEmpty(), OWNER_WAIT.plusMillis(400));
     assertThat(reader.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
   }
 
   @Test
   @Promise("F5")
-  void a_starting_member_does_not_take_a_catalog_with_a_hidden_log_for_complete() {
-    cluster.notifyDown("n1");
-    owner.catalog.onMemberDown(cluster.now(), "n2");
+  void a_peer_cannot_confirm_an_older_state_than_the_owner_has_reported() {
+    reader.catalog.onMemberDown(cluster.now(), "n1");
+    owner.dialect = body -> Bytes.EMPTY;
+    owner.deregister("w1");
+    cluster.runFor(SETTLED);
+    owner.dialect = ReturnedOwnersTest::loseBlocks;
     cluster.notifyUp(reader, owner, false);
-    Node joiner = cluster.start("n4", 0);
-    cluster.notifyUp(joiner, owner, false);
-    cluster.notifyUp(joiner, reader, false);
-    cluster.notifyUp(reader, joiner, false);
-    joiner.catalog.catchUp(cluster.now());
+    cluster.runFor(SETTLED);
+    assertThat(reader.shown()).isEmpty();
+  }
+
+  @Test
+  @Promise("F5")
+  void a_starting_member_does_not_take_a_catalog_with_a_hidden_log_for_complete() {
+    Node joiner = joinWhileTheOwnerIsSilent();
     cluster.runFor(Duration.ofSeconds(1));
     assertThat(joiner.catalog.isCatchingUp()).isTrue();
 
     cluster.notifyUp(owner, joiner, false);
     cluster.runUntil(all -> !joiner.catalog.isCatchingUp(), SETTLED);
+    assertThat(joiner.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+  }
+
+  @Test
+  @Promise("F2")
+  void a_starting_member_that_cannot_reach_the_owner_asks_its_other_peer_again() {
+    Node joiner = joinWhileTheOwnerIsSilent();
+    cluster.runFor(Duration.ofSeconds(1));
+    cluster.notifyUp(owner, reader, false);
+    cluster.runUntil(all -> !joiner.catalog.isCatchingUp(), Duration.ofSeconds(3));
     assertThat(joiner.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
   }
 
@@ -136,7 +156,7 @@ class ReturnedOwnersTest {
     Node late = cluster.start("n4", 0);
     cluster.notifyUp(owner, late, false);
     owner.register("mail", "m1");
-    cluster.runFor(SETTLED);
+    cluster.runFor(Duration.ofSeconds(6));
     cluster.notifyUp(late, owner, false);
     assertThat(late.shown()).isEmpty();
   }
@@ -177,6 +197,27 @@ class ReturnedOwnersTest {
     assertThat(view("web").freshness().isUnknown()).isTrue();
     reader.catalog.freshness(Freshness.CURRENT);
     assertThat(view("web").freshness().isStale()).isTrue();
+  }
+
+  /** Starts a member whose peers are the reader and a returned owner that responds to neither. */
+  private Node joinWhileTheOwnerIsSilent() {
+    cluster.notifyDown("n1");
+    owner.catalog.onMemberDown(cluster.now(), "n2");
+    cluster.notifyUp(reader, owner, false);
+    Node joiner = cluster.start("n4", 0);
+    cluster.notifyUp(joiner, owner, false);
+    cluster.notifyUp(joiner, reader, false);
+    cluster.notifyUp(reader, joiner, false);
+    joiner.catalog.catchUp(cluster.now());
+    return joiner;
+  }
+
+  private static Bytes loseBlocks(Bytes body) {
+    try {
+      return CatalogCodec.decode(body) instanceof Blocks ? Bytes.EMPTY : body;
+    } catch (WireFormatException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private ServiceView view(String service) {
