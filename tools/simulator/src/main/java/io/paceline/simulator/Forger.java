@@ -1,6 +1,7 @@
 package io.paceline.simulator;
 
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
@@ -78,7 +79,12 @@ public final class Forger {
     }
     boolean forges =
         sender == node && simulation.nowNanos() < activeUntilNanos && random.happens(0.3);
-    return forges ? falsify(message).orElse(message) : message;
+    return forges && !checksOwnName(message) ? falsify(message).orElse(message) : message;
+  }
+
+  /** If the forger put another member's name in such a ping, the ack could make it stop itself. */
+  private boolean checksOwnName(Message message) {
+    return message instanceof Ping ping && node.name().equals(ping.node());
   }
 
   private static String kind(Message message) {
