@@ -169,6 +169,11 @@ final class CatchUp {
       return;
     }
     unanswered = false;
+    if (summary.completeness() == Completeness.PARTIAL
+        && matched.contains(summary.sender())
+        && isFetchingFromUnmatchedPeer()) {
+      return; // this response cannot end the catch-up, but the one that it would replace can
+    }
     if (firstResponseNanos == null) {
       firstResponseNanos = nowNanos;
     }
@@ -230,6 +235,10 @@ final class CatchUp {
       matched.add(pending.peer);
       askAt(nowNanos);
     }
+  }
+
+  private boolean isFetchingFromUnmatchedPeer() {
+    return target != null && !matched.contains(target.peer) && peers.capable(target.peer) != null;
   }
 
   private boolean isAwaited(long nowNanos, LogState theirs) {

@@ -129,9 +129,8 @@ final class ReturnedOwners {
   }
 
   private boolean mayHaveMissedChanges(long nowNanos, LogState peerState, Unconfirmed pending) {
-    return pending.ownerHasReported
-        ? requireNonNull(pending.reported).isAheadOf(peerState)
-        : isWaitingForOwners(nowNanos) && !peerState.isAheadOf(pending.kept);
+    return (isWaitingForOwners(nowNanos) && !peerState.isAheadOf(pending.kept))
+        || (pending.ownerHasReported && requireNonNull(pending.reported).isAheadOf(peerState));
   }
 
   /** Shows the logs that have become current, after these blocks were merged or rejected. */
@@ -173,7 +172,10 @@ final class ReturnedOwners {
     antiEntropy.askOwner(requireNonNull(peers.capable(log.owner())), log);
   }
 
-  /** Schedules the next round. Quick rounds start again as soon as peers may confirm every log. */
+  /**
+   * Schedules the next round. When the wait for the owners ends, a round runs at once and the
+   * backoff restarts.
+   */
   private void retryAfter(long nowNanos, long delayNanos) {
     long atNanos = nowNanos + delayNanos;
     if (isWaitingForOwners(nowNanos) && !isWaitingForOwners(atNanos)) {

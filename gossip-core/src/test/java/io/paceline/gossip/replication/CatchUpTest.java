@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,21 @@ class CatchUpTest {
 
     assertThat(joiner.showing()).isEqualTo(OWNERS * INSTANCES_EACH);
     assertThat(pagesSent() - before).isEqualTo(OWNERS);
+  }
+
+  @Test
+  void a_peer_that_is_still_partial_does_not_interrupt_the_pages_of_another() {
+    Node joiner = join();
+    cluster.kill(cluster.node("n1")); // the test responds in its place
+    Bytes partial =
+        CatalogCodec.encode(new Summary("n1", List.of(), List.of(), Completeness.PARTIAL));
+    cluster.inject(joiner, cluster.node("n1").address, partial);
+    cluster.runUntil(unused -> joiner.showing() > 0, LONG);
+
+    cluster.inject(joiner, cluster.node("n1").address, partial);
+    cluster.runFor(Duration.ofMillis(500));
+
+    assertThat(joiner.catalog.isCatchingUp()).isFalse();
   }
 
   @Test

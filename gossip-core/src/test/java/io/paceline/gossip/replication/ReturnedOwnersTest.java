@@ -7,10 +7,13 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.testing.Promise;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReturnedOwnersTest {
@@ -95,6 +98,18 @@ class ReturnedOwnersTest {
     cluster.notifyUp(owner, reader, false);
     cluster.runUntil(all -> !reader.shown().isEmpty(), SETTLED);
     assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+  }
+
+  @Test
+  @Promise("F5")
+  void an_owner_that_reports_an_earlier_generation_keeps_its_time_to_respond() {
+    cluster.kill(owner);
+    reader.catalog.onMemberDown(cluster.now(), "n1");
+    cluster.notifyUp(reader, owner, false);
+    Summary restarted = new Summary("n1", List.of(), List.of(LogState.none("n1")));
+    cluster.inject(reader, owner.address, CatalogCodec.encode(restarted));
+    cluster.runFor(OWNER_WAIT.minus(ROUND_TRIPS));
+    assertThat(reader.shown()).isEmpty();
   }
 
   @Test
