@@ -41,6 +41,9 @@ final class Destination {
   /** When the datacenter was last reported to have left or to be unlinked. */
   private @Nullable Long endedNanos;
 
+  /** Whether that end applies only to the local datacenter. */
+  private boolean separated;
+
   /** The time since which one side has refused the other. */
   private @Nullable Long unlinkedNanos;
 
@@ -53,6 +56,7 @@ final class Destination {
     this.addedNanos = state.nowNanos;
     this.wasNew = !route.isWithdrawn();
     this.endedNanos = route.ended() ? state.nowNanos - route.ageNanos() : null;
+    this.separated = route.separated();
     this.lostNanos = state.nowNanos - route.ageNanos();
   }
 
@@ -70,7 +74,15 @@ final class Destination {
    * later contact overrides this state.
    */
   boolean hasEnded() {
-    return !isReachable() && endedNanos != null && lostNanos - endedNanos < WanLimits.TIMEOUT_NANOS;
+    return !isReachable() && endedNanos != null && hasNoContactAfter(endedNanos);
+  }
+
+  boolean isSeparated() {
+    return hasEnded() && separated;
+  }
+
+  private boolean hasNoContactAfter(long atNanos) {
+    return lostNanos - atNanos < WanLimits.TIMEOUT_NANOS;
   }
 
   /**
@@ -97,8 +109,16 @@ final class Destination {
     return unlinkedNanos != null && state.since(unlinkedNanos) < 2 * WanLimits.TIMEOUT_NANOS;
   }
 
-  void end() {
+  void end(boolean onlyHere) {
     endedNanos = state.nowNanos;
+    separated = onlyHere;
+  }
+
+  /** Adopts the configuration that a peer has last seen, unless there was contact since. */
+  void learnFrom(Link.Separation separation) {
+    if (hasNoContactAfter(separation.atNanos())) {
+      route = route.with(route.pool().withLinksOf(separation.pool()));
+    }
   }
 
   /**
@@ -132,7 +152,8 @@ final class Destination {
 
   Route withdrawn() {
     if (endedNanos != null && hasEnded()) {
-      return route.withdrawn(state.since(endedNanos), true);
+      Route tombstone = route.withdrawn(state.since(endedNanos), true);
+      return separated ? tombstone.asSeparation() : tombstone;
     }
     return route.withdrawn(isReachable() ? route.ageNanos() : state.since(lostNanos), false);
   }
@@ -171,13 +192,7 @@ final class Destination {
   boolean onWithdrawn(Route remembered) {
     long atNanos = state.nowNanos - remembered.ageNanos();
     if (remembered.ended()) {
-      boolean hadEnded = hasEnded();
-      boolean later = endedNanos == null || atNanos - endedNanos > 0;
-      endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
-      if (!hadEnded && hasEnded()) {
-        route = route.with(route.pool().unlinking(remembered.pool().unlinked())); // the cause
-      }
-      return later && !hadEnded;
+      return onTombstone(remembered, atNanos);
     }
     boolean isDated = remembered.ageNanos() < WanLimits.AGE_NANOS;
     boolean later = !isReachable() && isDated && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
@@ -186,6 +201,27 @@ final class Destination {
       lostNanos = atNanos;
     }
     return later;
+  }
+
+  private boolean onTombstone(Route tombstone, long atNanos) {
+    boolean hadEnded = hasEnded();
+    boolean wasSeparated = isSeparated();
+    if (endedNanos == null || !hasNoContactAfter(endedNanos)) {
+      separated = tombstone.separated();
+    } else if (hasNoContactAfter(atNanos)) {
+      separated &= tombstone.separated(); // An end for all datacenters includes the local one.
+    }
+    boolean later = endedNanos == null || atNanos - endedNanos > 0;
+    endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
+    if (!hadEnded && hasEnded()) {
+      PoolInfo cause = tombstone.pool();
+      route =
+          route.with(
+              separated
+                  ? route.pool().withLinksOf(cause)
+                  : route.pool().unlinking(cause.unlinked()));
+    }
+    return (later && !hadEnded) || wasSeparated != isSeparated();
   }
 
   /**

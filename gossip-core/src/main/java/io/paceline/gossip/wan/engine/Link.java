@@ -7,6 +7,7 @@ import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.time.Duration;
@@ -25,12 +26,18 @@ final class Link {
 
   private static final long SIGNIFICANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** What the peer knew of a datacenter when the two were separated. */
+  record Separation(PoolInfo pool, long atNanos) {}
+
   final WanStream stream;
   final boolean inPool;
   final boolean dialled;
 
   /** The peer's routes, by datacenter. */
   final Map<String, Route> received = new TreeMap<>();
+
+  /** The peer's separations, by datacenter. Each waits until that datacenter is missing here. */
+  final Map<String, Separation> separations = new TreeMap<>();
 
   /** The routes that the peer has from the local member. */
   final Map<String, Route> announced = new TreeMap<>();

@@ -113,7 +113,8 @@ final class Routes {
         0,
         WanLimits.AGE_NANOS,
         destination.hasEnded(),
-        pool.with(Math.min(pool.members(), 2), pool.gateways()));
+        pool.with(Math.min(pool.members(), 2), pool.gateways()),
+        destination.isSeparated());
   }
 
   /**
@@ -128,6 +129,11 @@ final class Routes {
 
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
+    link.separations.remove(name);
+    if (route.separated() && !link.inPool) {
+      onSeparation(link, route);
+      return;
+    }
     boolean accepted = !state.serving || !isRival(route) || settleRivalry(link, route);
     boolean usable = accepted && isUsable(route);
     boolean worthKnowing = usable || route.isWithdrawn() || link.inPool;
@@ -152,9 +158,24 @@ final class Routes {
   }
 
   /**
-   * Returns whether a peer's withdrawal may end a datacenter. A peer that is being unlinked ends
-   * all datacenters on this side, which does not apply here. Its withdrawal may be the first sign
-   * of the unlink.
+   * Handles the news that a peer's datacenter is no longer linked to a third one. That withdraws
+   * the peer's route, but ends nothing here, because it may be the peer that was split off. {@link
+   * #onTick} decides from the configuration (rule X8).
+   */
+  private void onSeparation(Link link, Route route) {
+    long atNanos = state.nowNanos - route.ageNanos();
+    if (!isRival(route) && link.separations.size() < WanLimits.DATACENTERS) {
+      link.separations.put(route.datacenter(), new Link.Separation(route.pool(), atNanos));
+    }
+    if (link.received.remove(route.datacenter()) != null) {
+      choose(route.datacenter(), atNanos);
+    }
+  }
+
+  /**
+   * Returns whether a peer may end a datacenter for all others. A peer that is being unlinked may
+   * not. Its withdrawal may be the first sign of the unlink, because release 0.1.0 does not mark
+   * its separations.
    */
   private boolean mayEnd(Link link, Destination destination, Route withdrawal) {
     String peer = link.peer().datacenter();
@@ -330,27 +351,40 @@ final class Routes {
   void onTick() {
     for (Destination each : destinations.values()) {
       each.noteUnlinked(isUnlinked(each.route));
-      String reason =
-          !state.serving || each.isReachable() || each.hasEnded() ? null : whyEnded(each);
-      if (reason != null) {
-        state.out.info("forgetting datacenter " + each.name() + ": " + reason);
-        each.end();
+      if (state.serving && !each.isReachable() && !each.hasEnded()) {
+        learnFromSeparations(each);
+        endIfNotExpected(each);
+      }
+    }
+  }
+
+  private void learnFromSeparations(Destination lost) {
+    for (Link link : state.gatewayLinks) {
+      Link.Separation separation = link.separations.remove(lost.name());
+      if (separation != null) {
+        lost.learnFrom(separation);
         onChanged.run();
       }
     }
   }
 
-  private @Nullable String whyEnded(Destination lost) {
-    if (lost.isJustUnlinked()) {
-      return "it is unlinked";
-    }
-    if (destinations.values().stream().anyMatch(lost::isRenamedTo)) {
-      return "its pool has another name now";
-    }
+  private void endIfNotExpected(Destination lost) {
     boolean informed = state.knowsDatacenters && !state.alone;
-    return informed && !joinGraph().mayConnect(state.pool.datacenter(), lost.name())
-        ? "no join address connects it any more"
-        : null;
+    if (lost.isJustUnlinked()) {
+      // By unlinking an unreachable datacenter, the operator declares that it was destroyed.
+      boolean declared = state.pool.unlinked().contains(lost.name());
+      end(lost, /* onlyHere= */ !declared, "it is unlinked");
+    } else if (destinations.values().stream().anyMatch(lost::isRenamedTo)) {
+      end(lost, /* onlyHere= */ false, "its pool has another name now");
+    } else if (informed && !joinGraph().mayConnect(state.pool.datacenter(), lost.name())) {
+      end(lost, /* onlyHere= */ true, "no join address connects it any more");
+    }
+  }
+
+  private void end(Destination lost, boolean onlyHere, String reason) {
+    state.out.info("forgetting datacenter " + lost.name() + ": " + reason);
+    lost.end(onlyHere);
+    onChanged.run();
   }
 
   /** Removes an unreachable datacenter, if it is known. */
@@ -414,6 +448,7 @@ final class Routes {
         || last.isStale() != route.isStale()
         || (last.ageNanos() == Route.PARTIAL) != (route.ageNanos() == Route.PARTIAL)
         || last.ended() != route.ended()
+        || last.separated() != route.separated()
         || !last.pool().unlinked().equals(route.pool().unlinked())
         || last.pool().alone() != route.pool().alone()
         || last.pool().id() != route.pool().id()

@@ -58,6 +58,9 @@ final class WanCodec {
       writeNanos(out, beat.roundTripNanos());
     } else if (message instanceof Route route) {
       writeRoute(out.rawByte(ROUTE), route);
+      if (route.separated()) {
+        out.bool(true);
+      }
     } else if (message instanceof Subscribe request) {
       writeTopic(out.rawByte(SUBSCRIBE), request.topic());
       out.int64(request.serial()).bool(request.fresh()).int64(request.digest());
@@ -133,7 +136,7 @@ final class WanCodec {
       case HELLO -> hello(in);
       case REFUSAL -> new Refusal(in.string());
       case HEARTBEAT -> new Heartbeat(in.bool(), in.int64(), nanos(in));
-      case ROUTE -> route(in);
+      case ROUTE -> routeMessage(in);
       case SUBSCRIBE -> new Subscribe(topic(in), in.int64(), in.bool(), in.int64());
       case UNSUBSCRIBE -> new Unsubscribe(topic(in));
       case UPDATE ->
@@ -150,6 +153,12 @@ final class WanCodec {
             name(in), in.int64(), in.bool(), route(in), new FailoverPolicy(nanos(in), names(in)));
     require(hello.self().path().size() == 1, "a hello needs a route of one hop");
     return hello;
+  }
+
+  private static Route routeMessage(MsgpackReader in) throws WireFormatException {
+    Route route = route(in);
+    boolean separated = route.isWithdrawn() && route.ended() && in.remaining() > 0 && in.bool();
+    return separated ? route.asSeparation() : route;
   }
 
   private static Route route(MsgpackReader in) throws WireFormatException {

@@ -56,6 +56,8 @@ sealed interface WanMessage {
    * @param ageNanos how long the origin's catalog has not been current, or {@link #PARTIAL}; in a
    *     withdrawal, the time since the last contact
    * @param ended in a withdrawal: the datacenter was not cut off, but has left or was unlinked
+   * @param separated whether it has ended only for the sender's datacenter, and may still be linked
+   *     to others
    */
   record Route(
       String datacenter,
@@ -63,13 +65,24 @@ sealed interface WanMessage {
       long roundTripNanos,
       long ageNanos,
       boolean ended,
-      PoolInfo pool)
+      PoolInfo pool,
+      boolean separated)
       implements WanMessage {
     /**
      * The special age of a partial catalog, which still receives changes. Its route is ranked last,
      * but is not withdrawn.
      */
     static final long PARTIAL = 1;
+
+    Route(
+        String datacenter,
+        List<Hop> path,
+        long roundTripNanos,
+        long ageNanos,
+        boolean ended,
+        PoolInfo pool) {
+      this(datacenter, path, roundTripNanos, ageNanos, ended, pool, false);
+    }
 
     boolean isWithdrawn() {
       return path.isEmpty();
@@ -84,7 +97,11 @@ sealed interface WanMessage {
     }
 
     Route with(PoolInfo described) {
-      return new Route(datacenter, path, roundTripNanos, ageNanos, ended, described);
+      return new Route(datacenter, path, roundTripNanos, ageNanos, ended, described, separated);
+    }
+
+    Route asSeparation() {
+      return new Route(datacenter, List.of(), roundTripNanos, ageNanos, true, pool, true);
     }
 
     boolean passes(long gateway) {
@@ -158,6 +175,10 @@ sealed interface WanMessage {
 
     PoolInfo unlinking(List<String> refused) {
       return new PoolInfo(id, members, gateways, alone, joined, refused);
+    }
+
+    PoolInfo withLinksOf(PoolInfo other) {
+      return new PoolInfo(id, members, gateways, alone, other.joined, other.unlinked);
     }
 
     PoolInfo with(int memberCount, List<Gateway> listed) {

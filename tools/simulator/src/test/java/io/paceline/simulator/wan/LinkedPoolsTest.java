@@ -601,6 +601,47 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  @Promise("X8")
+  void a_datacenter_that_is_linked_again_makes_no_other_forget_one_that_is_cut_off() {
+    separateFarWhileTheWestIsCutOff();
+    requireImported("a");
+
+    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(15);
+    assertLinked(EAST, WEST, FAR);
+  }
+
+  @Test
+  void a_stored_separation_makes_no_other_datacenter_forget_one_that_is_cut_off() {
+    separateFarWhileTheWestIsCutOff();
+    restart(EAST, true);
+    restart(FAR, true);
+
+    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(15);
+    assertLinked(EAST, WEST, FAR);
+  }
+
+  @Test
+  void a_datacenter_that_was_cut_off_learns_of_a_removed_join_address_from_a_third() {
+    pool(WEST, config -> config);
+    pool(EAST, joining(WEST));
+    pool(FAR, joining(WEST));
+    run(30);
+    federation.network.cut(EAST::has, FAR::has);
+    Runnable repair = federation.network.cut(EAST::has, WEST::has);
+    run(10);
+    removeJoinAddresses(FAR);
+    restart(WEST, true);
+    restart(EAST, true);
+    assertLinked(EAST, WEST, FAR);
+
+    repair.run();
+    run(15);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
   void a_hub_that_dials_nothing_forgets_a_spoke_whose_join_address_is_removed() {
     pool(WEST, config -> config.joinOnly(true));
     pool(EAST, joining(WEST));
@@ -850,6 +891,24 @@ final class LinkedPoolsTest {
     register(web("a"));
     pool(EAST, joining(WEST));
     assertThat(imported()).containsExactly("a");
+  }
+
+  private void separateFarWhileTheWestIsCutOff() {
+    link();
+    pool(FAR, joining(EAST));
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    run(10);
+    removeJoinAddresses(FAR);
+    assertLinked(FAR);
+    assertLinked(EAST, WEST);
+  }
+
+  private void removeJoinAddresses(Site site) {
+    federation
+        .members(site)
+        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
+    run(10);
   }
 
   /** Returns the repair of the cut. */
