@@ -182,18 +182,27 @@ final class IsolationDetector {
       dead.clear();
     }
     if (isolatedSinceNanos == null && suspects.isEmpty()) {
-      dead.clear();
+      forgetDeathsBefore(nowNanos);
       heard.clear();
     }
   }
 
   private void judgeSince(long sinceNanos, int peersUp) {
-    dead.values().removeIf(at -> at - sinceNanos < 0);
+    forgetDeathsBefore(sinceNanos);
     long heardSince = heard.values().stream().filter(at -> at - sinceNanos >= 0).count();
     if (isOutnumbered(heardSince, peersUp)) {
       isolatedSinceNanos = sinceNanos;
       heard.values().removeIf(at -> at - sinceNanos < 0);
     }
+  }
+
+  /**
+   * Forgets the earlier deaths that a response has followed. Without one, the member may have been
+   * unable to send all along. It would then lose its peers one by one, and take the last one for
+   * its only peer.
+   */
+  private void forgetDeathsBefore(long limitNanos) {
+    dead.values().removeIf(at -> at - limitNanos < 0 && at - lastResponseNanos < 0);
   }
 
   private boolean hasEnded(long elapsedNanos, int peersUp) {
