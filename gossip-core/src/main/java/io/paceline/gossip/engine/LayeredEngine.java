@@ -671,6 +671,11 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public void ownerRestarted(long nowNanos, String owner) {
+      swim.onPeerRestarted(nowNanos, owner);
+    }
+
+    @Override
     public void afterDelivery(Runnable step) {
       if (!deliveries.add(step)) {
         out.fault(

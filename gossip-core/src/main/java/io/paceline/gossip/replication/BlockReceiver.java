@@ -30,6 +30,7 @@ final class BlockReceiver {
   private static final long REFUSED_GAP_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final String localName;
+  private final CatalogOutbox outbox;
   private final Counters<CatalogCounter> counters;
   private final Replicas replicas;
   private final RefusedLogs refused;
@@ -47,6 +48,7 @@ final class BlockReceiver {
 
   BlockReceiver(
       String localName,
+      CatalogOutbox outbox,
       Counters<CatalogCounter> counters,
       Replicas replicas,
       RefusedLogs refused,
@@ -56,6 +58,7 @@ final class BlockReceiver {
       PeerTable peers,
       DeadlineQueue timers) {
     this.localName = localName;
+    this.outbox = outbox;
     this.counters = counters;
     this.replicas = replicas;
     this.refused = refused;
@@ -93,11 +96,15 @@ final class BlockReceiver {
   /** Returns whether the block contained something new. */
   private boolean merge(
       long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
+    boolean restarted = isFromAnotherProcess(block);
     Outcome outcome = replicas.merge(block);
     switch (outcome) {
       case CHANGED -> {
         refused.onMerged(requireNonNull(replicas.log(block.owner())));
         detectGap(nowNanos, sender, block);
+        if (restarted) {
+          outbox.ownerRestarted(nowNanos, block.owner());
+        }
       }
       case KNOWN -> notifyIfStaleEpoch(sender, block);
       case NEEDS_WHOLE -> requestWhole(sender, block);
@@ -105,6 +112,12 @@ final class BlockReceiver {
       case REFUSED -> onRefused(nowNanos, block);
     }
     return outcome == Outcome.CHANGED;
+  }
+
+  /** Returns whether the block and its owner's shown log were written by different processes. */
+  private boolean isFromAnotherProcess(LogBlock block) {
+    OwnerLog log = replicas.log(block.owner());
+    return log != null && log.logId().bootId() != block.logId().bootId() && replicas.isShown(log);
   }
 
   /** Notifies an owner that publishes under an epoch that is not accepted here. */

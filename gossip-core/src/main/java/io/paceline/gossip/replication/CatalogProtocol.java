@@ -131,6 +131,7 @@ public final class CatalogProtocol {
     blockReceiver =
         new BlockReceiver(
             localName,
+            outbox,
             counters,
             replicas,
             refused,

@@ -101,6 +101,17 @@ final class CrashWatches {
     watches.values().forEach(watch -> watch.onRenewal(nowNanos));
   }
 
+  /**
+   * Reopens an established watch, because it may lead to the member's previous process. A member
+   * that restarts before any peer suspects it can have the same incarnation as before.
+   */
+  void onPeerRestarted(long nowNanos, String name) {
+    Watch watch = watches.get(name);
+    if (watch != null && watch.ackedNanos != null) {
+      watch.onRenewal(nowNanos);
+    }
+  }
+
   private Map<String, Target> wanted() {
     boolean watching = core.uses(Mechanism.CRASH_WATCHES) && ring.contains(core.localName);
     Map<String, Target> wanted = new LinkedHashMap<>();

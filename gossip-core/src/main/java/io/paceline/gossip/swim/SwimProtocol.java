@@ -298,6 +298,11 @@ public final class SwimProtocol implements SwimView {
     probes.onRequest(nowNanos, name);
   }
 
+  /** Handles a peer's restart that the layer above has noticed. */
+  public void onPeerRestarted(long nowNanos, String name) {
+    watches.onPeerRestarted(nowNanos, name);
+  }
+
   /** Advertises another address of the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);

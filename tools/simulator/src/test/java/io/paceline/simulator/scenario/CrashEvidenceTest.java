@@ -202,6 +202,16 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  @Promise("S1")
+  void a_member_is_watched_again_after_a_reboot_that_no_probe_has_noticed() {
+    Scenario scenario = cluster(4);
+    node(scenario, "b").crash(false);
+    node(scenario, "b").start(List.of("a"));
+    expectAtAll(scenario.register("b", "web", 80).hold(ofSeconds(5)), "a", "b");
+    expectAtAll(scenario.crash("b").hold(AT_ONCE), "a");
+  }
+
+  @Test
   void a_graceful_leave_is_no_crash() {
     Scenario scenario = cluster(4);
     scenario
