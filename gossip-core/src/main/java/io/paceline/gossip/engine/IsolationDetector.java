@@ -91,8 +91,10 @@ final class IsolationDetector {
 
   /** Records a packet. It is no proof of contact for a member that can only receive. */
   void onHeard(long nowNanos, String peer) {
-    boolean canSend = nowNanos - lastResponseNanos < silenceMaxNanos;
-    if (canSend && isListening() && !suspects.containsKey(peer) && !dead.containsKey(peer)) {
+    if (canSend(nowNanos)
+        && isListening()
+        && !suspects.containsKey(peer)
+        && !dead.containsKey(peer)) {
       heard.put(peer, nowNanos);
       silentSinceNanos = nowNanos;
     }
@@ -167,7 +169,7 @@ final class IsolationDetector {
   void judge(long nowNanos, int peersUp) {
     for (Death death : unjudged) {
       if (isolatedSinceNanos == null && dead.containsKey(death.peer)) {
-        judgeSince(death.suspectedNanos, peersUp);
+        judgeSince(nowNanos, death.suspectedNanos, peersUp);
       }
     }
     unjudged.clear();
@@ -175,7 +177,7 @@ final class IsolationDetector {
     if (isolatedSinceNanos == null
         && hasSuspect
         && nowNanos - silentSinceNanos >= silenceMaxNanos) {
-      judgeSince(silentSinceNanos + 1, peersUp); // without the peer that was heard last
+      judgeSince(nowNanos, silentSinceNanos + 1, peersUp); // without the peer that was heard last
     }
     if (isolatedSinceNanos != null && hasEnded(nowNanos - isolatedSinceNanos, peersUp)) {
       isolatedSinceNanos = null;
@@ -187,7 +189,14 @@ final class IsolationDetector {
     }
   }
 
-  private void judgeSince(long sinceNanos, int peersUp) {
+  private boolean canSend(long nowNanos) {
+    return nowNanos - lastResponseNanos < silenceMaxNanos;
+  }
+
+  private void judgeSince(long nowNanos, long sinceNanos, int peersUp) {
+    if (!canSend(nowNanos)) {
+      heard.clear(); // these packets may have arrived when the member could already only receive
+    }
     forgetDeathsBefore(sinceNanos);
     long heardSince = heard.values().stream().filter(at -> at - sinceNanos >= 0).count();
     if (isOutnumbered(heardSince, peersUp)) {

@@ -41,6 +41,7 @@ class SimulatedGuaranteesTest {
     "571883184650, a peer has missed the same change of a returned owner",
     "15959, a broadcast arrives long before its owner",
     "13119, a member that can only receive loses its peers one by one",
+    "16160, a member declares a peer dead long after its last ack",
     "21952, a host reboots before any peer suspects it"
   })
   void the_guarantees_hold_for_seeds_that_once_failed(long seed, String situation) {
