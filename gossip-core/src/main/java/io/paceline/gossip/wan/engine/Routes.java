@@ -174,8 +174,7 @@ final class Routes {
 
   /**
    * Returns whether a peer may end a datacenter for all others. A peer that is being unlinked may
-   * not. Its withdrawal may be the first sign of the unlink, because release 0.1.0 does not mark
-   * its separations.
+   * not. Its withdrawal may be the first sign of the unlink.
    */
   private boolean mayEnd(Link link, Destination destination, Route withdrawal) {
     String peer = link.peer().datacenter();
