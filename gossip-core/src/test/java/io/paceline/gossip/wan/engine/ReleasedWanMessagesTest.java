@@ -52,7 +52,8 @@ class ReleasedWanMessagesTest {
             new Unsubscribe(WEB),
             new Update(WEB, 7, true, false, 5_000, Map.of("n1\nw1", Bytes.utf8("entry"))),
             new EndOfRoutes(),
-            new Identity(77));
+            new Identity(77),
+            ROUTE.asSeparation());
     assertThat(samples)
         .<Class<?>>extracting(Object::getClass)
         .contains(WanMessage.class.getPermittedSubclasses());
