@@ -197,8 +197,10 @@ final class Destination {
     boolean isDated = remembered.ageNanos() < WanLimits.AGE_NANOS;
     boolean later = !isReachable() && isDated && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
     if (later) {
-      route = remembered;
       lostNanos = atNanos;
+      // A peer that lost contact before a separation may not know the configuration that caused it.
+      route =
+          isSeparated() ? remembered.with(remembered.pool().withLinksOf(route.pool())) : remembered;
     }
     return later;
   }

@@ -29,6 +29,7 @@ final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
   private static final Site FAR = new Site("far", 100);
+  private static final Site NORTH = new Site("north", 20);
 
   private final Simulation simulation = new Simulation(1, SimulationOptions.lan());
   private final Federation federation = new Federation(simulation);
@@ -639,6 +640,27 @@ final class LinkedPoolsTest {
     repair.run();
     run(15);
     assertLinked(EAST, WEST);
+  }
+
+  @Test
+  void a_datacenter_that_has_missed_a_separation_does_not_erase_its_cause_at_a_peer() {
+    pool(WEST, config -> config);
+    List.of(EAST, NORTH, FAR).forEach(site -> pool(site, joining(WEST)));
+    run(30);
+    federation.network.cut(FAR::has, member -> EAST.has(member) || NORTH.has(member));
+    Runnable repairEast = federation.network.cut(EAST::has, member -> !EAST.has(member));
+    run(20);
+    Runnable repairNorth = federation.network.cut(NORTH::has, member -> !NORTH.has(member));
+    run(20);
+    removeJoinAddresses(FAR);
+    repairEast.run();
+    run(30);
+    assertLinked(EAST, WEST, NORTH);
+
+    federation.network.cut(NORTH::has, WEST::has);
+    repairNorth.run();
+    run(120);
+    assertLinked(NORTH, WEST, EAST);
   }
 
   @Test
