@@ -671,8 +671,8 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void ownerRestarted(long nowNanos, String owner) {
-      swim.onPeerRestarted(nowNanos, owner);
+    public void ownerMayHaveRestarted(long nowNanos, String owner) {
+      swim.onPossibleRestart(nowNanos, owner);
     }
 
     @Override

@@ -96,14 +96,14 @@ final class BlockReceiver {
   /** Returns whether the block contained something new. */
   private boolean merge(
       long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
-    boolean restarted = isFromAnotherProcess(block);
+    boolean mayHaveRestarted = mayFollowRestart(block);
     Outcome outcome = replicas.merge(block);
     switch (outcome) {
       case CHANGED -> {
         refused.onMerged(requireNonNull(replicas.log(block.owner())));
         detectGap(nowNanos, sender, block);
-        if (restarted) {
-          outbox.ownerRestarted(nowNanos, block.owner());
+        if (mayHaveRestarted) {
+          outbox.ownerMayHaveRestarted(nowNanos, block.owner());
         }
       }
       case KNOWN -> notifyIfStaleEpoch(sender, block);
@@ -114,10 +114,13 @@ final class BlockReceiver {
     return outcome == Outcome.CHANGED;
   }
 
-  /** Returns whether the block and its owner's shown log were written by different processes. */
-  private boolean isFromAnotherProcess(LogBlock block) {
+  /**
+   * Returns whether the block's owner may have restarted unnoticed: another process wrote its shown
+   * log, or it had no log to compare with.
+   */
+  private boolean mayFollowRestart(LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
-    return log != null && log.logId().bootId() != block.logId().bootId() && replicas.isShown(log);
+    return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isShown(log));
   }
 
   /** Notifies an owner that publishes under an epoch that is not accepted here. */

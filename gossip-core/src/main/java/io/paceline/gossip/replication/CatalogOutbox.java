@@ -28,8 +28,8 @@ public interface CatalogOutbox {
    */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
-  /** Reports that a new process has replaced the log of a peer that was not known to be down. */
-  default void ownerRestarted(long nowNanos, String owner) {}
+  /** Reports the first log from the current process of a peer that was not known to be down. */
+  default void ownerMayHaveRestarted(long nowNanos, String owner) {}
 
   /** Logs that a limit was reached in an exchange that concerns the given member. */
   default void limitReached(CatalogPeer peer, String detail) {}

@@ -105,7 +105,7 @@ final class CrashWatches {
    * Reopens an established watch, because it may lead to the member's previous process. A member
    * that restarts before any peer suspects it can have the same incarnation as before.
    */
-  void onPeerRestarted(long nowNanos, String name) {
+  void onPossibleRestart(long nowNanos, String name) {
     Watch watch = watches.get(name);
     if (watch != null && watch.ackedNanos != null) {
       watch.onRenewal(nowNanos);

@@ -298,9 +298,9 @@ public final class SwimProtocol implements SwimView {
     probes.onRequest(nowNanos, name);
   }
 
-  /** Handles a peer's restart that the layer above has noticed. */
-  public void onPeerRestarted(long nowNanos, String name) {
-    watches.onPeerRestarted(nowNanos, name);
+  /** Handles a sign from the layer above that a peer may have restarted. */
+  public void onPossibleRestart(long nowNanos, String name) {
+    watches.onPossibleRestart(nowNanos, name);
   }
 
   /** Advertises another address of the local member from now on. */

@@ -212,6 +212,15 @@ final class CrashEvidenceTest {
   }
 
   @Test
+  void a_member_that_had_no_services_is_watched_again_after_a_reboot() {
+    Scenario scenario = cluster(4);
+    node(scenario, "c").crash(false);
+    node(scenario, "c").start(List.of("a"));
+    expectAtAll(scenario.register("c", "web", 80).hold(ofSeconds(5)), "a", "b", "c");
+    expectAtAll(scenario.crash("c").hold(AT_ONCE), "a", "b");
+  }
+
+  @Test
   void a_graceful_leave_is_no_crash() {
     Scenario scenario = cluster(4);
     scenario
