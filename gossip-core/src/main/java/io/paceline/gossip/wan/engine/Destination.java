@@ -32,6 +32,12 @@ final class Destination {
   /** The time of the last contact. It is valid while the datacenter is unreachable. */
   long lostNanos;
 
+  /**
+   * Whether the datacenter is unreachable, and the configuration no longer links it to the local
+   * one.
+   */
+  boolean separated;
+
   private final WanState state;
   private final long addedNanos;
 
@@ -40,9 +46,6 @@ final class Destination {
 
   /** When the datacenter was last reported to have left or to be unlinked. */
   private @Nullable Long endedNanos;
-
-  /** Whether that end applies only to the local datacenter. */
-  private boolean separated;
 
   /** The time since which one side has refused the other. */
   private @Nullable Long unlinkedNanos;
@@ -55,7 +58,8 @@ final class Destination {
     this.route = route;
     this.addedNanos = state.nowNanos;
     this.wasNew = !route.isWithdrawn();
-    this.endedNanos = route.ended() ? state.nowNanos - route.ageNanos() : null;
+    this.endedNanos =
+        route.ended() && !route.separated() ? state.nowNanos - route.ageNanos() : null;
     this.separated = route.separated();
     this.lostNanos = state.nowNanos - route.ageNanos();
   }
@@ -70,19 +74,20 @@ final class Destination {
 
   /**
    * Returns whether the datacenter has left or was unlinked (rule X8). It stays in the table, so
-   * that a peer that has missed this still learns of it, and cannot bring the datacenter back. Any
-   * later contact overrides this state.
+   * that a peer that has missed this still learns of it, and cannot bring the datacenter back.
    */
   boolean hasEnded() {
-    return !isReachable() && endedNanos != null && hasNoContactAfter(endedNanos);
+    return separated || hasTombstone();
   }
 
+  /** Returns whether the datacenter has ended for all others. Any later contact overrides this. */
+  private boolean hasTombstone() {
+    return !isReachable() && endedNanos != null && lostNanos - endedNanos < WanLimits.TIMEOUT_NANOS;
+  }
+
+  /** Returns whether the datacenter has ended only for the local one. */
   boolean isSeparated() {
-    return hasEnded() && separated;
-  }
-
-  private boolean hasNoContactAfter(long atNanos) {
-    return lostNanos - atNanos < WanLimits.TIMEOUT_NANOS;
+    return separated && !hasTombstone();
   }
 
   /**
@@ -90,7 +95,7 @@ final class Destination {
    * unlinked, addresses that never responded are omitted.
    */
   List<String> joined() {
-    return route.pool().joined().stream()
+    return route.pool().links().joined().stream()
         .filter(name -> !hasEnded() || !name.equals(JoinGraph.UNRESOLVED))
         .toList();
   }
@@ -110,15 +115,27 @@ final class Destination {
   }
 
   void end(boolean onlyHere) {
-    endedNanos = state.nowNanos;
-    separated = onlyHere;
+    if (onlyHere) {
+      separated = true;
+    } else {
+      endedNanos = state.nowNanos;
+    }
   }
 
-  /** Adopts the configuration that a peer has last seen, unless there was contact since. */
-  void learnFrom(Link.Separation separation) {
-    if (hasNoContactAfter(separation.atNanos())) {
-      route = route.with(route.pool().withLinksOf(separation.pool()));
+  /**
+   * Adopts the configuration that a peer remembers if it is newer, and returns whether it did.
+   * While the datacenter is reachable, only its own route counts.
+   */
+  boolean adoptNewerConfig(PoolInfo remembered) {
+    boolean newer =
+        !isReachable()
+            && remembered.isSamePool(route.pool())
+            && !isOnlyPart(remembered)
+            && remembered.links().version() > route.pool().links().version();
+    if (newer) {
+      route = route.with(route.pool().with(remembered.links()));
     }
+    return newer;
   }
 
   /**
@@ -136,10 +153,11 @@ final class Destination {
   void follow(@Nullable Link best, Route chosen, long contactNanos) {
     if (best != null
         && endedNanos != null
-        && hasEnded()
+        && hasTombstone()
         && state.since(endedNanos) > LAST_ROUTES_NANOS) {
       endedNanos = null;
     }
+    separated &= best == null;
     link = best;
     route = chosen;
     lostNanos = contactNanos;
@@ -151,11 +169,11 @@ final class Destination {
   }
 
   Route withdrawn() {
-    if (endedNanos != null && hasEnded()) {
-      Route tombstone = route.withdrawn(state.since(endedNanos), true);
-      return separated ? tombstone.asSeparation() : tombstone;
+    if (endedNanos != null && hasTombstone()) {
+      return route.withdrawn(state.since(endedNanos), true);
     }
-    return route.withdrawn(isReachable() ? route.ageNanos() : state.since(lostNanos), false);
+    Route lost = route.withdrawn(isReachable() ? route.ageNanos() : state.since(lostNanos), false);
+    return separated ? lost.asSeparation() : lost;
   }
 
   /**
@@ -192,38 +210,24 @@ final class Destination {
   boolean onWithdrawn(Route remembered) {
     long atNanos = state.nowNanos - remembered.ageNanos();
     if (remembered.ended()) {
-      return onTombstone(remembered, atNanos);
+      return onTombstone(atNanos);
     }
     boolean isDated = remembered.ageNanos() < WanLimits.AGE_NANOS;
     boolean later = !isReachable() && isDated && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
     if (later) {
       lostNanos = atNanos;
-      // A peer that lost contact before a separation may not know the configuration that caused it.
-      route =
-          isSeparated() ? remembered.with(remembered.pool().withLinksOf(route.pool())) : remembered;
+      PoolInfo known = route.pool();
+      route = remembered;
+      adoptNewerConfig(known);
     }
     return later;
   }
 
-  private boolean onTombstone(Route tombstone, long atNanos) {
-    boolean hadEnded = hasEnded();
-    boolean wasSeparated = isSeparated();
-    if (endedNanos == null || !hasNoContactAfter(endedNanos)) {
-      separated = tombstone.separated();
-    } else if (hasNoContactAfter(atNanos)) {
-      separated &= tombstone.separated(); // An end for all datacenters includes the local one.
-    }
+  private boolean onTombstone(long atNanos) {
+    boolean hadTombstone = hasTombstone();
     boolean later = endedNanos == null || atNanos - endedNanos > 0;
     endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
-    if (!hadEnded && hasEnded()) {
-      PoolInfo cause = tombstone.pool();
-      route =
-          route.with(
-              separated
-                  ? route.pool().withLinksOf(cause)
-                  : route.pool().unlinking(cause.unlinked()));
-    }
-    return (later && !hadEnded) || wasSeparated != isSeparated();
+    return later && !hadTombstone;
   }
 
   /**

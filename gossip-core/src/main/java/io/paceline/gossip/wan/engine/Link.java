@@ -7,7 +7,6 @@ import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Identity;
-import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.time.Duration;
@@ -26,9 +25,6 @@ final class Link {
 
   private static final long SIGNIFICANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** What the peer knew of a datacenter when the two were separated. */
-  record Separation(PoolInfo pool, long atNanos) {}
-
   final WanStream stream;
   final boolean inPool;
   final boolean dialled;
@@ -36,8 +32,11 @@ final class Link {
   /** The peer's routes, by datacenter. */
   final Map<String, Route> received = new TreeMap<>();
 
-  /** The peer's separations, by datacenter. Each waits until that datacenter is missing here. */
-  final Map<String, Separation> separations = new TreeMap<>();
+  /**
+   * The routes that the peer has withdrawn, by datacenter. It is empty unless the peer is a
+   * gateway.
+   */
+  final Map<String, Route> withdrawals = new TreeMap<>();
 
   /** The routes that the peer has from the local member. */
   final Map<String, Route> announced = new TreeMap<>();
@@ -51,8 +50,8 @@ final class Link {
   /** Whether the peer has been sent {@link WanMessage.EndOfRoutes}. */
   boolean hasAllRoutes;
 
-  /** The id of the pool that the peer was last sent. */
-  long sentPoolId;
+  /** The identity of the pool that the peer was last sent. */
+  @Nullable Identity sentIdentity;
 
   private final WanState state;
   private final long[] samples = new long[SAMPLES];
@@ -120,9 +119,9 @@ final class Link {
     if (isOpen() && (measuring || state.since(beatNanos) >= interval)) {
       beat(false, state.nowNanos);
     }
-    if (isOpen() && inPool && sentPoolId != state.poolId) {
-      sentPoolId = state.poolId;
-      send(new Identity(sentPoolId));
+    if (isOpen() && inPool && !state.identity().equals(sentIdentity)) {
+      sentIdentity = state.identity();
+      send(sentIdentity);
     }
   }
 

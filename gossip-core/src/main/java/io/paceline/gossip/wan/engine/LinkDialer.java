@@ -185,7 +185,7 @@ final class LinkDialer {
         .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
   }
 
-  /** See {@link WanMessage.PoolInfo#joined}. */
+  /** See {@link WanMessage.LinkConfig#joined}. */
   List<String> joined() {
     List<String> names =
         state.pool.joinsWithLeft().stream()

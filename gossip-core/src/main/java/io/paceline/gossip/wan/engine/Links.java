@@ -4,6 +4,8 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
@@ -41,11 +43,16 @@ final class Links {
   // Opening.
 
   /**
-   * Recomputes where the join addresses lead. Call it when they or their responses may have
-   * changed.
+   * Recomputes the announced configuration. Call it when the pool or the response of a join address
+   * may have changed.
    */
-  void updateJoined() {
-    state.joined = dialer.joined();
+  void updateConfig() {
+    LinkConfig current =
+        new LinkConfig(state.linkConfig.version(), dialer.joined(), state.pool.unlinked());
+    if (!current.equals(state.linkConfig)) {
+      state.linkConfig = current;
+      state.raiseConfigVersion();
+    }
   }
 
   /** Ends all backoffs, because the member's role has changed. */
@@ -77,7 +84,7 @@ final class Links {
   }
 
   private void greet(Link link) {
-    link.sentPoolId = state.poolId;
+    link.sentIdentity = state.identity();
     link.send(
         new Hello(state.pool.localName(), link.nonce, state.serving, routes.local(), state.policy));
   }
@@ -97,22 +104,25 @@ final class Links {
   }
 
   /**
-   * Handles the ID by which another member knows the pool. All members converge on the lowest ID.
+   * Handles what another member knows of the pool. All members converge on the lowest ID and the
+   * highest version.
    */
-  void onPoolId(long poolId) {
-    if (poolId < state.poolId) {
-      state.poolId = poolId;
+  void onIdentity(Identity other) {
+    Identity before = state.identity();
+    state.poolId = Math.min(state.poolId, other.poolId());
+    state.linkConfig = state.linkConfig.withVersionAtLeast(other.configVersion());
+    if (!state.identity().equals(before)) {
       onTopologyChanged.run();
     }
   }
 
   private void open(Link link, Hello hello) {
     if (link.inPool && hello.datacenter().equals(state.pool.datacenter())) {
-      onPoolId(hello.self().pool().id());
+      onIdentity(hello.self().pool().identity());
     }
     if (link.dialled) {
       dialer.onHello(link, hello);
-      updateJoined();
+      updateConfig();
     } else {
       link.nonce = hello.nonce();
       greet(link);

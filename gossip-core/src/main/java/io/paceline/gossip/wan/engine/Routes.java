@@ -51,13 +51,7 @@ final class Routes {
         0,
         exports.ageNanos(),
         false,
-        new PoolInfo(
-            state.poolId,
-            pool.members(),
-            pool.gateways(),
-            state.alone,
-            state.joined,
-            pool.unlinked()));
+        new PoolInfo(state.poolId, pool.members(), pool.gateways(), state.alone, state.linkConfig));
   }
 
   /** Returns whether a route leads to a pool that claims a name which another pool owns. */
@@ -76,7 +70,7 @@ final class Routes {
   /** Returns whether the local datacenter refuses this one, or the other way round. */
   boolean isUnlinked(Route route) {
     return state.pool.unlinked().contains(route.datacenter())
-        || route.pool().unlinked().contains(state.pool.datacenter());
+        || route.pool().links().unlinked().contains(state.pool.datacenter());
   }
 
   /**
@@ -129,14 +123,16 @@ final class Routes {
 
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
-    link.separations.remove(name);
-    if (route.separated() && !link.inPool) {
-      onSeparation(link, route);
-      return;
-    }
+    link.withdrawals.remove(name);
     boolean accepted = !state.serving || !isRival(route) || settleRivalry(link, route);
     boolean usable = accepted && isUsable(route);
-    boolean worthKnowing = usable || route.isWithdrawn() || link.inPool;
+    boolean worthKnowing = usable || (route.isWithdrawn() && !route.separated()) || link.inPool;
+    if (accepted
+        && route.isWithdrawn()
+        && link.peer().serving()
+        && link.withdrawals.size() < WanLimits.DATACENTERS) {
+      link.withdrawals.put(name, route);
+    }
     if (!destinations.containsKey(name) && !(worthKnowing && add(route))) {
       return;
     }
@@ -146,29 +142,28 @@ final class Routes {
       link.received.remove(name);
     }
     choose(name, state.nowNanos - route.ageNanos());
-    Destination destination = destination(name);
-    boolean hadEnded = destination.hasEnded();
-    boolean credible = accepted && (!route.ended() || mayEnd(link, destination, route));
-    if (credible && route.isWithdrawn() && destination.onWithdrawn(route)) {
-      if (state.serving && !hadEnded && destination.hasEnded()) {
-        state.out.info("datacenter " + name + " has left, or was unlinked");
-      }
-      onChanged.run();
+    if (accepted && route.isWithdrawn()) {
+      onWithdrawn(link, destination(name), route);
     }
   }
 
   /**
-   * Handles the news that a peer's datacenter is no longer linked to a third one. That withdraws
-   * the peer's route, but ends nothing here, because it may be the peer that was split off. {@link
-   * #onTick} decides from the configuration (rule X8).
+   * Handles what a peer remembers of a datacenter that it cannot reach. A member copies the
+   * separations of its gateway. A gateway takes only the configuration from a separation, because
+   * it may be the peer that was split off. It decides for itself in {@link #onTick} (rule X8).
    */
-  private void onSeparation(Link link, Route route) {
-    long atNanos = state.nowNanos - route.ageNanos();
-    if (!isRival(route) && link.separations.size() < WanLimits.DATACENTERS) {
-      link.separations.put(route.datacenter(), new Link.Separation(route.pool(), atNanos));
+  private void onWithdrawn(Link link, Destination destination, Route route) {
+    boolean hadEnded = destination.hasEnded();
+    boolean credible = !route.separated() && (!route.ended() || mayEnd(link, destination, route));
+    boolean changed = credible && destination.onWithdrawn(route);
+    changed |= destination.adoptNewerConfig(route.pool());
+    if (!state.serving) {
+      destination.separated = route.separated() && !destination.isReachable();
+    } else if (!hadEnded && destination.hasEnded()) {
+      state.out.info("datacenter " + destination.name() + " has left, or was unlinked");
     }
-    if (link.received.remove(route.datacenter()) != null) {
-      choose(route.datacenter(), atNanos);
+    if (changed || hadEnded != destination.hasEnded()) {
+      onChanged.run();
     }
   }
 
@@ -183,7 +178,7 @@ final class Routes {
     }
     boolean direct = destination.isReachable() && via(destination.route).isEmpty();
     JoinGraph graph = joinGraph();
-    graph.unlink(destination.name(), withdrawal.pool().unlinked());
+    graph.unlink(destination.name(), withdrawal.pool().links().unlinked());
     return !direct && graph.mayConnect(state.pool.datacenter(), peer);
   }
 
@@ -340,30 +335,49 @@ final class Routes {
   /** Returns the graph of where the join addresses of all known datacenters lead. */
   JoinGraph joinGraph() {
     JoinGraph graph = new JoinGraph();
-    graph.add(state.pool.datacenter(), state.joined, state.pool.unlinked());
+    graph.add(state.pool.datacenter(), state.linkConfig.joined(), state.linkConfig.unlinked());
     destinations.forEach(
-        (name, each) -> graph.add(name, each.joined(), each.route.pool().unlinked()));
+        (name, each) -> graph.add(name, each.joined(), each.route.pool().links().unlinked()));
     return graph;
   }
 
-  /** Ends the unreachable datacenters that are not expected back. */
+  /** Decides which of the unreachable datacenters are expected back. */
   void onTick() {
     for (Destination each : destinations.values()) {
+      for (Route withdrawal :
+          withdrawalsOf(each)) { // These may have arrived while it was reachable.
+        if (each.adoptNewerConfig(withdrawal.pool())) {
+          onChanged.run();
+        }
+      }
       each.noteUnlinked(isUnlinked(each.route));
-      if (state.serving && !each.isReachable() && !each.hasEnded()) {
-        learnFromSeparations(each);
+    }
+    for (Destination each : destinations.values()) {
+      if (state.serving && each.isSeparated()) {
+        relinkIfExpected(each);
+      } else if (state.serving && !each.isReachable() && !each.hasEnded()) {
         endIfNotExpected(each);
       }
     }
   }
 
-  private void learnFromSeparations(Destination lost) {
-    for (Link link : state.gatewayLinks) {
-      Link.Separation separation = link.separations.remove(lost.name());
-      if (separation != null) {
-        lost.learnFrom(separation);
-        onChanged.run();
-      }
+  private List<Route> withdrawalsOf(Destination destination) {
+    return state.gatewayLinks.stream()
+        .flatMap(link -> Stream.ofNullable(link.withdrawals.get(destination.name())))
+        .toList();
+  }
+
+  /**
+   * Lifts a separation whose cause is gone. Another gateway must still be waiting for the
+   * datacenter, because it may have shut down in the meantime.
+   */
+  private void relinkIfExpected(Destination lost) {
+    if (withdrawalsOf(lost).stream().anyMatch(route -> !route.ended())
+        && !isUnlinked(lost.route)
+        && joinGraph().mayConnect(state.pool.datacenter(), lost.name())) {
+      state.out.info("datacenter " + lost.name() + " is linked again, but is unreachable");
+      lost.separated = false;
+      onChanged.run();
     }
   }
 
@@ -448,7 +462,7 @@ final class Routes {
         || (last.ageNanos() == Route.PARTIAL) != (route.ageNanos() == Route.PARTIAL)
         || last.ended() != route.ended()
         || last.separated() != route.separated()
-        || !last.pool().unlinked().equals(route.pool().unlinked())
+        || !last.pool().links().equals(route.pool().links())
         || last.pool().alone() != route.pool().alone()
         || last.pool().id() != route.pool().id()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
@@ -457,7 +471,6 @@ final class Routes {
     return link.peer().serving()
         && (!last.path().equals(route.path())
             || !last.pool().gateways().equals(route.pool().gateways())
-            || !last.pool().joined().equals(route.pool().joined())
             || differMuch(last.pool().members(), route.pool().members()));
   }
 

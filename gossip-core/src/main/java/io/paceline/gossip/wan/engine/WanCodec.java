@@ -7,6 +7,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
 import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
@@ -69,7 +70,7 @@ final class WanCodec {
     } else if (message instanceof EndOfRoutes) {
       out.rawByte(END_OF_ROUTES);
     } else if (message instanceof Identity identity) {
-      out.rawByte(IDENTITY).int64(identity.poolId());
+      out.rawByte(IDENTITY).int64(identity.poolId()).int64(identity.configVersion());
     } else {
       writeUpdate(out.rawByte(UPDATE), (Update) message);
     }
@@ -92,9 +93,9 @@ final class WanCodec {
 
   private static void writePool(MsgpackWriter out, PoolInfo pool) {
     writeGateways(out.int64(pool.id()).uint64(pool.members()), pool.gateways());
-    out.bool(pool.alone());
-    writeNames(out, pool.joined());
-    writeNames(out, pool.unlinked());
+    out.bool(pool.alone()).int64(pool.links().version());
+    writeNames(out, pool.links().joined());
+    writeNames(out, pool.links().unlinked());
   }
 
   private static void writeNames(MsgpackWriter out, List<String> names) {
@@ -142,7 +143,7 @@ final class WanCodec {
       case UPDATE ->
           new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
       case END_OF_ROUTES -> new EndOfRoutes();
-      case IDENTITY -> new Identity(in.int64());
+      case IDENTITY -> new Identity(in.int64(), in.int64());
       default -> null;
     };
   }
@@ -182,8 +183,7 @@ final class WanCodec {
         (int) in.uint(Integer.MAX_VALUE),
         list(in, WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
         in.bool(),
-        names(in),
-        names(in));
+        new LinkConfig(in.int64(), names(in), names(in)));
   }
 
   private static List<String> names(MsgpackReader in) throws WireFormatException {

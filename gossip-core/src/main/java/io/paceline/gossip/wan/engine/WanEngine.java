@@ -119,7 +119,7 @@ public final class WanEngine {
       RandomGenerator random,
       WanOutbox out,
       HeapBudget heap) {
-    state = new WanState(config, pool, random, out);
+    state = new WanState(config, pool, memory, random, out);
     state.nowNanos = nowNanos;
     startedNanos = nowNanos;
     storedNanos = nowNanos;
@@ -129,10 +129,8 @@ public final class WanEngine {
     imports = new Imports(state, routes, topics);
     standby = new Standby(state, routes);
     links = new Links(state, routes, topics, standby, this::onTopologyChanged);
-    state.poolId = memory.poolId;
-    state.storedDirectories = memory.directories;
     routes.restore(memory.routes);
-    links.updateJoined();
+    links.updateConfig();
     timers.at(nowNanos, this::onTick);
     if (pool.members() == 1) {
       state.alone = true;
@@ -298,7 +296,7 @@ public final class WanEngine {
     } else if (message instanceof EndOfRoutes && link.inPool && link.peer().serving()) {
       onDatacentersKnown();
     } else if (message instanceof Identity identity && link.inPool) {
-      links.onPoolId(identity.poolId());
+      links.onIdentity(identity);
     } else if (message instanceof Subscribe request && state.serving) {
       topics.onSubscribe(link, request);
     } else if (message instanceof Unsubscribe request) {
@@ -368,7 +366,7 @@ public final class WanEngine {
     if (state.alone && before.members() == 1 && pool.members() > 1) {
       timers.at(state.nowNanos + WARM_UP_NANOS, now -> onPoolKnown());
     }
-    links.updateJoined();
+    links.updateConfig();
     if (!pool.exports().equals(before.exports()) || !pool.unlinked().equals(before.unlinked())) {
       exports.onPatternsChanged();
     }
@@ -401,6 +399,7 @@ public final class WanEngine {
       state.serving = false; // the routes that are lost now are not worth a log line
       links.closeAll();
       state.serving = serving;
+      state.raiseConfigVersion();
       links.dialAgain();
       servingSinceNanos = state.nowNanos;
       state.out.info(
@@ -433,7 +432,7 @@ public final class WanEngine {
   }
 
   private void store() {
-    WanMemory memory = new WanMemory(state.poolId, routes.remembered(), imports.directories());
+    WanMemory memory = new WanMemory(state.identity(), routes.remembered(), imports.directories());
     if (stored == null || !memory.hasContentOf(stored)) {
       stored = memory;
       storedNanos = state.nowNanos;

@@ -16,22 +16,34 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that an engine restores at its start: the id of its pool, and the datacenters that it
- * knew before a restart, with the names that they exported. It is stored as lines, each a message
- * in Base64. Immutable.
+ * The state that an engine restores at its start: the ID of its pool, the version of its
+ * configuration, and the datacenters that it knew before a restart, with the names that they
+ * exported. It is stored as lines, each a message in Base64. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
 
-  final long poolId;
+  final Identity identity;
   final List<Route> routes;
 
   /** The exported names, by datacenter. */
   final Map<String, Set<String>> directories;
 
-  WanMemory(long poolId, List<Route> routes, Map<String, Set<String>> directories) {
+  /** The Unix time in milliseconds at which this state was restored, or 0. It is not stored. */
+  final long restoredMillis;
+
+  WanMemory(Identity identity, List<Route> routes, Map<String, Set<String>> directories) {
+    this(identity, routes, directories, 0);
+  }
+
+  private WanMemory(
+      Identity identity,
+      List<Route> routes,
+      Map<String, Set<String>> directories,
+      long restoredMillis) {
+    this.restoredMillis = restoredMillis;
     this.directories = directories;
-    this.poolId = poolId;
+    this.identity = identity;
     this.routes = routes;
   }
 
@@ -43,12 +55,13 @@ public final class WanMemory {
    */
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);
+    Identity identity = new Identity(poolId, 0);
     List<Route> routes = new ArrayList<>();
     Map<String, Set<String>> directories = new TreeMap<>();
     for (String line : lines) {
       WanMessage message = parse(line);
-      if (message instanceof Identity identity) {
-        poolId = identity.poolId();
+      if (message instanceof Identity stored) {
+        identity = stored;
       } else if (message instanceof Route route) {
         routes.add(route);
       } else if (message instanceof Update part) {
@@ -57,17 +70,17 @@ public final class WanMemory {
             .addAll(part.entries().keySet());
       }
     }
-    return new WanMemory(poolId, List.copyOf(routes), directories);
+    return new WanMemory(identity, List.copyOf(routes), directories, epochMillis);
   }
 
   boolean hasContentOf(WanMemory other) {
-    return poolId == other.poolId
+    return identity.equals(other.identity)
         && routes.equals(other.routes)
         && directories.equals(other.directories);
   }
 
   List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of(format(new Identity(poolId))));
+    List<String> lines = new ArrayList<>(List.of(format(identity)));
     routes.forEach(route -> lines.add(format(route)));
     for (Map.Entry<String, Set<String>> directory : directories.entrySet()) {
       String datacenter = directory.getKey();

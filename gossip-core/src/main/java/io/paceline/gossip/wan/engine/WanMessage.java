@@ -35,8 +35,11 @@ sealed interface WanMessage {
     }
   }
 
-  /** The sender's {@link PoolInfo#id} has changed since its hello. Within a pool only. */
-  record Identity(long poolId) implements WanMessage {}
+  /**
+   * The sender's {@link PoolInfo#id} or {@link LinkConfig#version} has changed since its hello. It
+   * is sent only within a pool.
+   */
+  record Identity(long poolId, long configVersion) implements WanMessage {}
 
   /** The reason why the sender closes the link. */
   record Refusal(String reason) implements WanMessage {}
@@ -154,16 +157,8 @@ sealed interface WanMessage {
    *
    * @param id the lowest id that a member of the pool has proposed; see {@link WanMemory}
    * @param alone whether the gateway has just started, and may not have found its pool yet
-   * @param joined the datacenters that its join addresses lead to, or {@link JoinGraph#UNRESOLVED}
-   * @param unlinked the datacenters that it refuses
    */
-  record PoolInfo(
-      long id,
-      int members,
-      List<Gateway> gateways,
-      boolean alone,
-      List<String> joined,
-      List<String> unlinked) {
+  record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone, LinkConfig links) {
     /**
      * Returns whether both describe the same pool. A pool that has lost its ID, together with all
      * its members' state, is recognized by a gateway that both lists have.
@@ -173,16 +168,30 @@ sealed interface WanMessage {
           || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
     }
 
-    PoolInfo unlinking(List<String> refused) {
-      return new PoolInfo(id, members, gateways, alone, joined, refused);
+    Identity identity() {
+      return new Identity(id, links.version());
     }
 
-    PoolInfo withLinksOf(PoolInfo other) {
-      return new PoolInfo(id, members, gateways, alone, other.joined, other.unlinked);
+    PoolInfo with(LinkConfig config) {
+      return new PoolInfo(id, members, gateways, alone, config);
     }
 
     PoolInfo with(int memberCount, List<Gateway> listed) {
-      return new PoolInfo(id, memberCount, listed, alone, joined, unlinked);
+      return new PoolInfo(id, memberCount, listed, alone, links);
+    }
+  }
+
+  /**
+   * The part of a pool's configuration that decides which datacenters it is linked to (rule X8).
+   *
+   * @param version orders the configurations of one pool, like the sequence number of a link state
+   *     advertisement (RFC 2328 section 12.1.6)
+   * @param joined the datacenters that its join addresses lead to, or {@link JoinGraph#UNRESOLVED}
+   * @param unlinked the datacenters that it refuses
+   */
+  record LinkConfig(long version, List<String> joined, List<String> unlinked) {
+    LinkConfig withVersionAtLeast(long minimum) {
+      return new LinkConfig(Math.max(version, minimum), joined, unlinked);
     }
   }
 

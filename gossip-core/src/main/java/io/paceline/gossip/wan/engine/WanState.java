@@ -1,6 +1,8 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.validation.DisplayText;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,8 +33,8 @@ final class WanState {
   LanPool pool;
   FailoverPolicy policy;
 
-  /** See {@link WanMessage.PoolInfo#joined}. */
-  List<String> joined = List.of(JoinGraph.UNRESOLVED);
+  /** The configuration that the local member announces for its pool. */
+  LinkConfig linkConfig;
 
   /** See {@link WanMessage.PoolInfo#id}. */
   long poolId;
@@ -52,7 +54,7 @@ final class WanState {
   boolean knowsDatacenters;
 
   /** The names that each linked datacenter was last known to export, also in an earlier run. */
-  Map<String, Set<String>> storedDirectories = Map.of();
+  Map<String, Set<String>> storedDirectories;
 
   /** How often a limit has kept something from being imported or exported. */
   long limitsReached;
@@ -60,13 +62,35 @@ final class WanState {
   private record Problem(long loggedNanos, long seenNanos) {}
 
   private final Map<String, Problem> problems = new LinkedHashMap<>();
+  private final long startedMillis;
 
-  WanState(WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
+  WanState(
+      WanConfig config, LanPool pool, WanMemory memory, RandomGenerator random, WanOutbox out) {
     this.config = config;
     this.pool = pool;
     this.random = random;
     this.out = out;
     this.policy = FailoverPolicy.DEFAULT.overriddenBy(config);
+    this.poolId = memory.identity.poolId();
+    this.linkConfig =
+        new LinkConfig(memory.identity.configVersion(), List.of(JoinGraph.UNRESOLVED), List.of());
+    this.storedDirectories = memory.directories;
+    this.startedMillis = memory.restoredMillis;
+  }
+
+  Identity identity() {
+    return new Identity(poolId, linkConfig.version());
+  }
+
+  /**
+   * Gives the configuration a new version if the local member is a gateway. The version is a
+   * Lamport clock that the pool shares. It is at least the gateway's start time, so it also rises
+   * if the pool has lost all its data.
+   */
+  void raiseConfigVersion() {
+    if (serving) {
+      linkConfig = linkConfig.withVersionAtLeast(Math.max(linkConfig.version() + 1, startedMillis));
+    }
   }
 
   long since(long thenNanos) {

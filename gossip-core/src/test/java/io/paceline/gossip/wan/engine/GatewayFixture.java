@@ -8,6 +8,8 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -42,7 +44,7 @@ final class GatewayFixture implements WanOutbox {
             0,
             config,
             new LanPool(local, List.of(local)),
-            new WanMemory(1, List.of(), Map.of()),
+            new WanMemory(new Identity(1, 0), List.of(), Map.of()),
             new SplittableRandom(1),
             this,
             new HeapBudget());
@@ -67,7 +69,7 @@ final class GatewayFixture implements WanOutbox {
         0,
         0,
         false,
-        new PoolInfo(poolId, 1, List.of(), false, List.of("east"), List.of()));
+        new PoolInfo(poolId, 1, List.of(), false, new LinkConfig(1, List.of("east"), List.of())));
   }
 
   void advance(Duration time) {

@@ -19,7 +19,8 @@ class WanMemoryTest {
         IntStream.range(0, 12_000).mapToObj(i -> i + "€".repeat(80)).collect(toSet());
     TopicContent charged = new TopicContent(new TopicName("west", TopicName.DIRECTORY, "east"));
     TopicContent.directory(names).forEach(charged::put);
-    WanMemory memory = new WanMemory(1, List.of(), Map.of("west", names));
+    WanMemory memory =
+        new WanMemory(new WanMessage.Identity(1, 2), List.of(), Map.of("west", names));
 
     List<String> lines = memory.lines();
 

@@ -23,6 +23,8 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/reference/datacenters.md, in virtual time. */
 final class LinkedPoolsTest {
@@ -643,6 +645,46 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_datacenter_that_is_linked_again_lists_one_that_is_cut_off() {
+    separateFarWhileTheWestIsCutOff();
+    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(120);
+    assertLinked(FAR, EAST, WEST);
+  }
+
+  @Test
+  void removing_an_unlink_brings_back_the_datacenters_behind_it_that_are_cut_off() {
+    link();
+    pool(FAR, joining(EAST));
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    WanMember refusing = federation.members(EAST).get(0);
+    federation.reconfigure(refusing, config -> config.unlink(List.of("far")));
+    run(20);
+    assertLinked(FAR);
+
+    federation.reconfigure(refusing, config -> config.unlink(List.of()));
+    restart(EAST, true); // From now on, its join address of the west has never responded.
+    assertLinked(FAR, EAST, WEST);
+  }
+
+  @Test
+  void a_datacenter_that_is_linked_again_does_not_bring_back_one_that_no_peer_waits_for() {
+    pool(EAST, config -> config);
+    pool(WEST, joining(EAST));
+    pool(FAR, joining(EAST));
+    run(30);
+    removeJoinAddresses(FAR);
+    federation.members(WEST).forEach(member -> federation.crash(member, true));
+    restart(EAST, false);
+
+    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(30);
+    assertLinked(FAR, EAST);
+    assertLinked(EAST, FAR);
+  }
+
+  @Test
   void a_datacenter_that_has_missed_a_separation_does_not_erase_its_cause_at_a_peer() {
     pool(WEST, config -> config);
     List.of(EAST, NORTH, FAR).forEach(site -> pool(site, joining(WEST)));
@@ -661,6 +703,28 @@ final class LinkedPoolsTest {
     repairNorth.run();
     run(120);
     assertLinked(NORTH, WEST, EAST);
+  }
+
+  @ParameterizedTest(name = "its pool has kept its data: {0}")
+  @ValueSource(booleans = {true, false})
+  void an_old_separation_does_not_replace_a_newer_stored_configuration(boolean withData) {
+    pool(WEST, config -> config);
+    pool(EAST, joining(WEST));
+    pool(FAR, joining(EAST));
+    run(30);
+    removeJoinAddresses(FAR);
+    federation.members(WEST).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    restart(WEST, withData);
+    run(30);
+    removeJoinAddresses(EAST);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    run(20);
+    restart(EAST, true);
+    assertLinked(EAST, WEST);
+
+    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(30);
+    assertLinked(EAST, WEST, FAR);
   }
 
   @Test
