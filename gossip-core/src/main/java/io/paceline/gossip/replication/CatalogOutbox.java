@@ -28,7 +28,10 @@ public interface CatalogOutbox {
    */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
-  /** Reports the first log from the current process of a peer that was not known to be down. */
+  /**
+   * Reports that a peer may have restarted unnoticed, because the first log from its current
+   * process has arrived.
+   */
   default void ownerMayHaveRestarted(long nowNanos, String owner) {}
 
   /** Logs that a limit was reached in an exchange that concerns the given member. */

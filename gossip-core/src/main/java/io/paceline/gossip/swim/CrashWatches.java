@@ -107,7 +107,7 @@ final class CrashWatches {
    */
   void onPossibleRestart(long nowNanos, String name) {
     Watch watch = watches.get(name);
-    if (watch != null && watch.ackedNanos != null) {
+    if (watch != null && watch.established != null) {
       watch.onRenewal(nowNanos);
     }
   }
@@ -124,14 +124,21 @@ final class CrashWatches {
     return wanted;
   }
 
-  /** One watched member: the connection is being opened, is open, or waits for a retry. */
+  /**
+   * One watched member. An established connection stays open until its replacement is acked, so
+   * that no crash falls between the two.
+   */
   private final class Watch {
     final String member;
     final Target target;
     private final Backoff backoff =
         Backoff.withoutJitter(core.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
+
+    /** The latest connection. It is being opened, is established, or waits for a retry. */
     private @Nullable PendingPing ping;
-    private @Nullable Long ackedNanos;
+
+    private @Nullable PendingPing established;
+    private long ackedNanos;
 
     Watch(String member, Target target) {
       this.member = member;
@@ -139,10 +146,11 @@ final class CrashWatches {
     }
 
     void open(long nowNanos) {
-      close();
+      if (ping != null && !ping.equals(established)) {
+        ping.end();
+      }
       PendingPing opened = pings.addWatch(member, target.address);
       ping = opened;
-      ackedNanos = null;
       opened.whenAcked(
           (now, from, ack) -> {
             if (from == null) {
@@ -158,9 +166,18 @@ final class CrashWatches {
       if (ping != null) {
         ping.end();
       }
+      closeReplaced();
+    }
+
+    private void closeReplaced() {
+      if (established != null && !established.equals(ping)) {
+        established.end();
+      }
     }
 
     private void onAck(long nowNanos, PendingPing opened) {
+      closeReplaced();
+      established = opened;
       ackedNanos = nowNanos;
       opened.keepStream();
       long lifeNanos = RENEWAL_NANOS - core.random.nextLong(RENEWAL_JITTER_NANOS);
@@ -178,12 +195,14 @@ final class CrashWatches {
      * a firewall may have refused it.
      */
     private void onEnded(long nowNanos, PendingPing opened) {
-      Long sinceNanos = ackedNanos;
-      if (sinceNanos != null && nowNanos - sinceNanos >= STABLE_NANOS) {
+      boolean broken = opened.equals(established);
+      if (broken && nowNanos - ackedNanos >= STABLE_NANOS) {
         backoff.reset();
       }
       opened.timeoutAt(nowNanos + backoff.nextNanos(), this::open);
-      if (sinceNanos != null) {
+      if (broken) {
+        closeReplaced();
+        established = null;
         core.counters.increment(SwimCounter.WATCHES_BROKEN);
         onBroken.accept(member, nowNanos);
       }

@@ -220,6 +220,14 @@ final class CrashEvidenceTest {
     expectAtAll(scenario.crash("c").hold(AT_ONCE), "a", "b");
   }
 
+  @ParameterizedTest(name = "{0} microseconds after its first registration")
+  @ValueSource(ints = {0, 300, 1000, 2000, 5000})
+  void a_crash_is_noticed_while_the_watches_are_renewed(int micros) {
+    Scenario scenario = cluster(4).register("c", "web", 80);
+    scenario.simulation().run(Duration.ofNanos(micros * 1000L));
+    expectAtAll(scenario.crash("c").hold(AT_ONCE), "a", "b");
+  }
+
   @Test
   void a_graceful_leave_is_no_crash() {
     Scenario scenario = cluster(4);
