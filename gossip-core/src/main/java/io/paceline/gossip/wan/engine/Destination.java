@@ -44,7 +44,7 @@ final class Destination {
   /** Whether the datacenter was first learned from a live route, as opposed to a withdrawn one. */
   private final boolean wasNew;
 
-  /** When the datacenter was last reported to have left or to be unlinked. */
+  /** When the datacenter was last reported to have ended for all others. */
   private @Nullable Long endedNanos;
 
   /** The time since which one side has refused the other. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 final class JoinGraph {
   /**
-   * A placeholder for the target of a join address that has not responded, and may lead to any
+   * A placeholder for the target of a join address that has never responded, and may lead to any
    * datacenter.
    */
   static final String UNRESOLVED = "*";

@@ -6,7 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.time.Duration;
@@ -50,8 +50,8 @@ final class Link {
   /** Whether the peer has been sent {@link WanMessage.EndOfRoutes}. */
   boolean hasAllRoutes;
 
-  /** The identity of the pool that the peer was last sent. */
-  @Nullable Identity sentIdentity;
+  /** The state of the pool that the peer was last sent. */
+  @Nullable PoolState sentPoolState;
 
   private final WanState state;
   private final long[] samples = new long[SAMPLES];
@@ -119,9 +119,9 @@ final class Link {
     if (isOpen() && (measuring || state.since(beatNanos) >= interval)) {
       beat(false, state.nowNanos);
     }
-    if (isOpen() && inPool && !state.identity().equals(sentIdentity)) {
-      sentIdentity = state.identity();
-      send(sentIdentity);
+    if (isOpen() && inPool && !state.poolState().equals(sentPoolState)) {
+      sentPoolState = state.poolState();
+      send(sentPoolState);
     }
   }
 

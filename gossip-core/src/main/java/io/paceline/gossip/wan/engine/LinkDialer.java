@@ -185,13 +185,28 @@ final class LinkDialer {
         .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
   }
 
+  /**
+   * Returns where the pool's join addresses lead. A response takes precedence over what is
+   * remembered.
+   */
+  Map<HostAndPort, String> joinTargets(Map<HostAndPort, String> remembered) {
+    Map<HostAndPort, String> targets = new LinkedHashMap<>();
+    for (HostAndPort join : state.pool.joinsWithLeft()) {
+      Hello response = responseOf(join);
+      String target = response == null ? remembered.get(join) : response.datacenter();
+      if (target != null) {
+        targets.put(join, target);
+      }
+    }
+    return targets;
+  }
+
   /** See {@link WanMessage.LinkConfig#joined}. */
   List<String> joined() {
     List<String> names =
         state.pool.joinsWithLeft().stream()
-            .map(this::responseOf)
-            .filter(response -> !isOwn(response))
-            .map(response -> response == null ? JoinGraph.UNRESOLVED : response.datacenter())
+            .map(join -> state.joinTargets.getOrDefault(join, JoinGraph.UNRESOLVED))
+            .filter(name -> !name.equals(state.pool.datacenter()))
             .distinct()
             .toList();
     return names.size() <= WanLimits.DATACENTERS ? names : List.of(JoinGraph.UNRESOLVED);

@@ -1,11 +1,12 @@
 package io.paceline.gossip.wan.engine;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
@@ -47,6 +48,7 @@ final class Links {
    * may have changed.
    */
   void updateConfig() {
+    state.joinTargets = dialer.joinTargets(state.joinTargets);
     LinkConfig current =
         new LinkConfig(state.linkConfig.version(), dialer.joined(), state.pool.unlinked());
     if (!current.equals(state.linkConfig)) {
@@ -84,7 +86,6 @@ final class Links {
   }
 
   private void greet(Link link) {
-    link.sentIdentity = state.identity();
     link.send(
         new Hello(state.pool.localName(), link.nonce, state.serving, routes.local(), state.policy));
   }
@@ -105,20 +106,25 @@ final class Links {
 
   /**
    * Handles what another member knows of the pool. All members converge on the lowest ID and the
-   * highest version.
+   * highest version, whose join targets take precedence.
    */
-  void onIdentity(Identity other) {
-    Identity before = state.identity();
+  void onPoolState(PoolState other) {
+    PoolState before = state.poolState();
+    boolean newer = other.configVersion() > before.configVersion();
+    Map<HostAndPort, String> targets = new LinkedHashMap<>(before.joinTargets());
+    other.joinTargets().forEach(newer ? targets::put : targets::putIfAbsent);
+    state.joinTargets = targets;
     state.poolId = Math.min(state.poolId, other.poolId());
     state.linkConfig = state.linkConfig.withVersionAtLeast(other.configVersion());
-    if (!state.identity().equals(before)) {
+    updateConfig();
+    if (!state.poolState().equals(before)) {
       onTopologyChanged.run();
     }
   }
 
   private void open(Link link, Hello hello) {
     if (link.inPool && hello.datacenter().equals(state.pool.datacenter())) {
-      onIdentity(hello.self().pool().identity());
+      onPoolState(new PoolState(hello.self().pool().id(), 0, Map.of()));
     }
     if (link.dialled) {
       dialer.onHello(link, hello);

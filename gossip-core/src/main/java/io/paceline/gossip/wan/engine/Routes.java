@@ -157,9 +157,13 @@ final class Routes {
     boolean credible = !route.separated() && (!route.ended() || mayEnd(link, destination, route));
     boolean changed = credible && destination.onWithdrawn(route);
     changed |= destination.adoptNewerConfig(route.pool());
-    if (!state.serving) {
+    boolean outdated = route.pool().links().version() < destination.route.pool().links().version();
+    if (!outdated && !state.serving) {
       destination.separated = route.separated() && !destination.isReachable();
-    } else if (!hadEnded && destination.hasEnded()) {
+    } else if (!outdated && changed && !route.ended()) {
+      destination.separated = false; // The peer knew more, so the gateway decides again.
+    }
+    if (state.serving && !hadEnded && destination.hasEnded()) {
       state.out.info("datacenter " + destination.name() + " has left, or was unlinked");
     }
     if (changed || hadEnded != destination.hasEnded()) {
@@ -344,8 +348,8 @@ final class Routes {
   /** Decides which of the unreachable datacenters are expected back. */
   void onTick() {
     for (Destination each : destinations.values()) {
-      for (Route withdrawal :
-          withdrawalsOf(each)) { // These may have arrived while it was reachable.
+      // A withdrawal may have arrived while the datacenter was still reachable.
+      for (Route withdrawal : withdrawalsOf(each)) {
         if (each.adoptNewerConfig(withdrawal.pool())) {
           onChanged.run();
         }
@@ -369,7 +373,7 @@ final class Routes {
 
   /**
    * Lifts a separation whose cause is gone. Another gateway must still be waiting for the
-   * datacenter, because it may have shut down in the meantime.
+   * datacenter, which may otherwise have shut down in the meantime.
    */
   private void relinkIfExpected(Destination lost) {
     if (withdrawalsOf(lost).stream().anyMatch(route -> !route.ended())

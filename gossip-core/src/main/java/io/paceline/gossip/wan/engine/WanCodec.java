@@ -1,14 +1,15 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -40,7 +41,7 @@ final class WanCodec {
   private static final int UNSUBSCRIBE = 6;
   private static final int UPDATE = 7;
   private static final int END_OF_ROUTES = 8;
-  private static final int IDENTITY = 9;
+  private static final int POOL_STATE = 9;
 
   private interface Element<T> {
     T read(MsgpackReader in) throws WireFormatException;
@@ -69,8 +70,8 @@ final class WanCodec {
       writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
     } else if (message instanceof EndOfRoutes) {
       out.rawByte(END_OF_ROUTES);
-    } else if (message instanceof Identity identity) {
-      out.rawByte(IDENTITY).int64(identity.poolId()).int64(identity.configVersion());
+    } else if (message instanceof PoolState poolState) {
+      writePoolState(out.rawByte(POOL_STATE), poolState);
     } else {
       writeUpdate(out.rawByte(UPDATE), (Update) message);
     }
@@ -96,6 +97,11 @@ final class WanCodec {
     out.bool(pool.alone()).int64(pool.links().version());
     writeNames(out, pool.links().joined());
     writeNames(out, pool.links().unlinked());
+  }
+
+  private static void writePoolState(MsgpackWriter out, PoolState pool) {
+    out.int64(pool.poolId()).int64(pool.configVersion()).mapHeader(pool.joinTargets().size());
+    pool.joinTargets().forEach((address, name) -> out.string(address.toString()).string(name));
   }
 
   private static void writeNames(MsgpackWriter out, List<String> names) {
@@ -143,7 +149,7 @@ final class WanCodec {
       case UPDATE ->
           new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
       case END_OF_ROUTES -> new EndOfRoutes();
-      case IDENTITY -> new Identity(in.int64(), in.int64());
+      case POOL_STATE -> new PoolState(in.int64(), in.int64(), joinTargets(in));
       default -> null;
     };
   }
@@ -192,11 +198,22 @@ final class WanCodec {
 
   private static Gateway gateway(MsgpackReader in) throws WireFormatException {
     require(in.arrayHeader() == 3, "a gateway needs three parts");
-    return new Gateway(
-        in.int64(),
-        name(in),
-        LanPool.address(in.string())
-            .orElseThrow(() -> new WireFormatException(Reason.INVALID_VALUE, "invalid address")));
+    return new Gateway(in.int64(), name(in), address(in));
+  }
+
+  private static HostAndPort address(MsgpackReader in) throws WireFormatException {
+    return LanPool.address(in.string())
+        .orElseThrow(() -> new WireFormatException(Reason.INVALID_VALUE, "invalid address"));
+  }
+
+  private static Map<HostAndPort, String> joinTargets(MsgpackReader in) throws WireFormatException {
+    int size = in.mapHeader();
+    require(size <= WanLimits.JOINS, "there are too many join addresses");
+    Map<HostAndPort, String> targets = new LinkedHashMap<>();
+    for (int i = 0; i < size; i++) {
+      targets.put(address(in), folded(in));
+    }
+    return targets;
   }
 
   private static Hop hop(MsgpackReader in) throws WireFormatException {

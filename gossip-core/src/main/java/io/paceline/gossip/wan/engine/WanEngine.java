@@ -13,7 +13,7 @@ import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -295,8 +295,8 @@ public final class WanEngine {
       onRoute(link, route);
     } else if (message instanceof EndOfRoutes && link.inPool && link.peer().serving()) {
       onDatacentersKnown();
-    } else if (message instanceof Identity identity && link.inPool) {
-      links.onIdentity(identity);
+    } else if (message instanceof PoolState poolState && link.inPool) {
+      links.onPoolState(poolState);
     } else if (message instanceof Subscribe request && state.serving) {
       topics.onSubscribe(link, request);
     } else if (message instanceof Unsubscribe request) {
@@ -432,7 +432,7 @@ public final class WanEngine {
   }
 
   private void store() {
-    WanMemory memory = new WanMemory(state.identity(), routes.remembered(), imports.directories());
+    WanMemory memory = new WanMemory(state.poolState(), routes.remembered(), imports.directories());
     if (stored == null || !memory.hasContentOf(stored)) {
       stored = memory;
       storedNanos = state.nowNanos;

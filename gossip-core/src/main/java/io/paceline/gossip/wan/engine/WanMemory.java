@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wire.WireFormatException;
@@ -16,14 +16,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that an engine restores at its start: the ID of its pool, the version of its
- * configuration, and the datacenters that it knew before a restart, with the names that they
- * exported. It is stored as lines, each a message in Base64. Immutable.
+ * The state that an engine restores at its start: the shared state of its pool, and the datacenters
+ * that it knew before a restart, with the names that they exported. It is stored as lines, each a
+ * message in Base64. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
 
-  final Identity identity;
+  final PoolState poolState;
   final List<Route> routes;
 
   /** The exported names, by datacenter. */
@@ -32,18 +32,18 @@ public final class WanMemory {
   /** The Unix time in milliseconds at which this state was restored, or 0. It is not stored. */
   final long restoredMillis;
 
-  WanMemory(Identity identity, List<Route> routes, Map<String, Set<String>> directories) {
-    this(identity, routes, directories, 0);
+  WanMemory(PoolState poolState, List<Route> routes, Map<String, Set<String>> directories) {
+    this(poolState, routes, directories, 0);
   }
 
   private WanMemory(
-      Identity identity,
+      PoolState poolState,
       List<Route> routes,
       Map<String, Set<String>> directories,
       long restoredMillis) {
     this.restoredMillis = restoredMillis;
     this.directories = directories;
-    this.identity = identity;
+    this.poolState = poolState;
     this.routes = routes;
   }
 
@@ -55,13 +55,13 @@ public final class WanMemory {
    */
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);
-    Identity identity = new Identity(poolId, 0);
+    PoolState poolState = new PoolState(poolId, 0, Map.of());
     List<Route> routes = new ArrayList<>();
     Map<String, Set<String>> directories = new TreeMap<>();
     for (String line : lines) {
       WanMessage message = parse(line);
-      if (message instanceof Identity stored) {
-        identity = stored;
+      if (message instanceof PoolState stored) {
+        poolState = stored;
       } else if (message instanceof Route route) {
         routes.add(route);
       } else if (message instanceof Update part) {
@@ -70,17 +70,17 @@ public final class WanMemory {
             .addAll(part.entries().keySet());
       }
     }
-    return new WanMemory(identity, List.copyOf(routes), directories, epochMillis);
+    return new WanMemory(poolState, List.copyOf(routes), directories, epochMillis);
   }
 
   boolean hasContentOf(WanMemory other) {
-    return identity.equals(other.identity)
+    return poolState.equals(other.poolState)
         && routes.equals(other.routes)
         && directories.equals(other.directories);
   }
 
   List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of(format(identity)));
+    List<String> lines = new ArrayList<>(List.of(format(poolState)));
     routes.forEach(route -> lines.add(format(route)));
     for (Map.Entry<String, Set<String>> directory : directories.entrySet()) {
       String datacenter = directory.getKey();

@@ -36,10 +36,15 @@ sealed interface WanMessage {
   }
 
   /**
-   * The sender's {@link PoolInfo#id} or {@link LinkConfig#version} has changed since its hello. It
-   * is sent only within a pool.
+   * What the members of a pool share and store, so that it outlives their gateways. It is sent only
+   * within a pool: after the hello, and after each change.
+   *
+   * @param poolId see {@link PoolInfo#id}
+   * @param configVersion see {@link LinkConfig#version}
+   * @param joinTargets the datacenter that last responded at each join address
    */
-  record Identity(long poolId, long configVersion) implements WanMessage {}
+  record PoolState(long poolId, long configVersion, Map<HostAndPort, String> joinTargets)
+      implements WanMessage {}
 
   /** The reason why the sender closes the link. */
   record Refusal(String reason) implements WanMessage {}
@@ -166,10 +171,6 @@ sealed interface WanMessage {
     boolean isSamePool(PoolInfo other) {
       return id == other.id
           || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
-    }
-
-    Identity identity() {
-      return new Identity(id, links.version());
     }
 
     PoolInfo with(LinkConfig config) {

@@ -1,8 +1,9 @@
 package io.paceline.gossip.wan.engine;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.validation.DisplayText;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,6 +40,9 @@ final class WanState {
   /** See {@link WanMessage.PoolInfo#id}. */
   long poolId;
 
+  /** See {@link PoolState#joinTargets}. The map is replaced, and never modified. */
+  Map<HostAndPort, String> joinTargets;
+
   /** Whether the local member is a candidate, and has had its catalog for long enough. */
   boolean ready;
 
@@ -71,15 +75,16 @@ final class WanState {
     this.random = random;
     this.out = out;
     this.policy = FailoverPolicy.DEFAULT.overriddenBy(config);
-    this.poolId = memory.identity.poolId();
+    this.poolId = memory.poolState.poolId();
     this.linkConfig =
-        new LinkConfig(memory.identity.configVersion(), List.of(JoinGraph.UNRESOLVED), List.of());
+        new LinkConfig(memory.poolState.configVersion(), List.of(JoinGraph.UNRESOLVED), List.of());
+    this.joinTargets = memory.poolState.joinTargets();
     this.storedDirectories = memory.directories;
     this.startedMillis = memory.restoredMillis;
   }
 
-  Identity identity() {
-    return new Identity(poolId, linkConfig.version());
+  PoolState poolState() {
+    return new PoolState(poolId, linkConfig.version(), joinTargets);
   }
 
   /**

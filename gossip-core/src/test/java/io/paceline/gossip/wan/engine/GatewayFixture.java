@@ -8,9 +8,9 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
@@ -44,7 +44,7 @@ final class GatewayFixture implements WanOutbox {
             0,
             config,
             new LanPool(local, List.of(local)),
-            new WanMemory(new Identity(1, 0), List.of(), Map.of()),
+            new WanMemory(new PoolState(1, 0, Map.of()), List.of(), Map.of()),
             new SplittableRandom(1),
             this,
             new HeapBudget());

@@ -13,9 +13,9 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
+import io.paceline.gossip.wan.engine.WanMessage.PoolState;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -38,6 +38,7 @@ class ReleasedWanMessagesTest {
   private static final PoolInfo POOL =
       new PoolInfo(
           77, 12, List.of(GATEWAY), true, new LinkConfig(9, List.of("east"), List.of("south")));
+  private static final PoolState STATE = new PoolState(77, 9, Map.of(GATEWAY.address(), "west"));
   private static final Route ROUTE =
       new Route("west", List.of(new Hop(-5, "west")), 2_000, 3_000, false, POOL);
 
@@ -54,7 +55,7 @@ class ReleasedWanMessagesTest {
             new Unsubscribe(WEB),
             new Update(WEB, 7, true, false, 5_000, Map.of("n1\nw1", Bytes.utf8("entry"))),
             new EndOfRoutes(),
-            new Identity(77, 9),
+            STATE,
             ROUTE.asSeparation());
     assertThat(samples)
         .<Class<?>>extracting(Object::getClass)
@@ -78,8 +79,7 @@ class ReleasedWanMessagesTest {
 
   @Test
   void restores_the_datacenters_that_every_release_stored() throws IOException {
-    WanMemory sample =
-        new WanMemory(new Identity(77, 9), List.of(ROUTE), Map.of("west", Set.of("web")));
+    WanMemory sample = new WanMemory(STATE, List.of(ROUTE), Map.of("west", Set.of("web")));
     for (Path file :
         ReleasedData.ofEachRelease("wan-memory.txt", path -> Files.write(path, sample.lines()))) {
       WanMemory restored = WanMemory.restore(Files.readAllLines(file), 0, new Random(0));

@@ -20,7 +20,7 @@ class WanMemoryTest {
     TopicContent charged = new TopicContent(new TopicName("west", TopicName.DIRECTORY, "east"));
     TopicContent.directory(names).forEach(charged::put);
     WanMemory memory =
-        new WanMemory(new WanMessage.Identity(1, 2), List.of(), Map.of("west", names));
+        new WanMemory(new WanMessage.PoolState(1, 2, Map.of()), List.of(), Map.of("west", names));
 
     List<String> lines = memory.lines();
 

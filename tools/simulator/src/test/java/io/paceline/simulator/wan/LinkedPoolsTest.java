@@ -664,7 +664,7 @@ final class LinkedPoolsTest {
     assertLinked(FAR);
 
     federation.reconfigure(refusing, config -> config.unlink(List.of()));
-    restart(EAST, true); // From now on, its join address of the west has never responded.
+    restart(EAST, true);
     assertLinked(FAR, EAST, WEST);
   }
 
@@ -725,6 +725,60 @@ final class LinkedPoolsTest {
     federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
     run(30);
     assertLinked(EAST, WEST, FAR);
+  }
+
+  @Test
+  void a_gateway_that_restarts_during_a_cut_learns_from_its_pool_where_a_join_address_leads() {
+    link();
+    pool(FAR, joining(EAST));
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    WanMember gateway = members(EAST, true).get(0);
+    federation.crash(gateway, true);
+    gateway.stored = List.of();
+    federation.start(gateway);
+    run(30);
+
+    removeJoinAddresses(FAR);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
+  void a_pool_that_restarts_remembers_where_a_silent_join_address_leads() {
+    link();
+    pool(FAR, joining(WEST));
+    run(30);
+    federation.members(EAST).forEach(member -> federation.crash(member, true));
+    run(20);
+    removeJoinAddresses(FAR);
+    federation.members(FAR).forEach(member -> federation.crash(member, true));
+    federation.crash(members(WEST, true).get(0), true);
+
+    federation.members(EAST).forEach(federation::start);
+    run(60);
+    assertLinked(EAST, WEST);
+    assertThat(plain(WEST).view(FAR)).isEmpty();
+  }
+
+  @Test
+  void gateways_that_return_with_an_outdated_separation_make_no_member_forget_a_datacenter() {
+    pool(EAST, config -> config);
+    pool(WEST, joining(EAST));
+    register(web("a"));
+    run(30);
+    removeJoinAddresses(WEST);
+    List<WanMember> gateways = members(EAST, true);
+    gateways.forEach(member -> federation.crash(member, true));
+    run(40);
+    federation.members(WEST).forEach(member -> federation.reconfigure(member, joining(EAST)));
+    run(40);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    run(10);
+    requireImported("a");
+
+    gateways.forEach(federation::start);
+    run(30);
+    assertLinked(EAST, WEST);
   }
 
   @Test
