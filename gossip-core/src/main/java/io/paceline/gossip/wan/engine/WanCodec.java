@@ -208,7 +208,7 @@ final class WanCodec {
 
   private static Map<HostAndPort, String> joinTargets(MsgpackReader in) throws WireFormatException {
     int size = in.mapHeader();
-    require(size <= WanLimits.JOINS, "there are too many join addresses");
+    require(size <= WanLimits.SHARED_JOINS, "there are too many join addresses");
     Map<HostAndPort, String> targets = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       targets.put(address(in), folded(in));

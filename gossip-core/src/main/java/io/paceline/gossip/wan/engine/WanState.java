@@ -4,6 +4,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
 import io.paceline.gossip.wan.engine.WanMessage.PoolState;
+import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.validation.DisplayText;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -84,7 +85,11 @@ final class WanState {
   }
 
   PoolState poolState() {
-    return new PoolState(poolId, linkConfig.version(), joinTargets);
+    Map<HostAndPort, String> shared = new LinkedHashMap<>();
+    joinTargets.entrySet().stream()
+        .limit(WanLimits.SHARED_JOINS)
+        .forEach(each -> shared.put(each.getKey(), each.getValue()));
+    return new PoolState(poolId, linkConfig.version(), shared);
   }
 
   /**

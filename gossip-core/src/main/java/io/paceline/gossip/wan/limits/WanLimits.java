@@ -46,6 +46,12 @@ public final class WanLimits {
   /** The limit on join addresses of a pool. */
   public static final int JOINS = 4 * DATACENTERS;
 
+  /**
+   * The number of join addresses whose targets a pool shares. With the longest names, they still
+   * fit into a frame.
+   */
+  public static final int SHARED_JOINS = 100;
+
   /** The limit on links to other gateways. */
   public static final int GATEWAY_LINKS = 8 * DATACENTERS;
 
