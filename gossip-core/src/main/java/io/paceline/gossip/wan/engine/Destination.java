@@ -81,7 +81,7 @@ final class Destination {
   }
 
   /** Returns whether the datacenter has ended for all others. Any later contact overrides this. */
-  private boolean hasTombstone() {
+  boolean hasTombstone() {
     return !isReachable() && endedNanos != null && lostNanos - endedNanos < WanLimits.TIMEOUT_NANOS;
   }
 

@@ -17,6 +17,9 @@ import java.util.TreeMap;
 
 /** The remote datacenters as the local member shows them, each with the imported services. */
 final class Imports {
+  /** The limit on the names that are kept of all datacenters that are no longer linked. */
+  private static final int UNLINKED_NAMES_MAX = 10_000;
+
   private record Shown(
       String name,
       ImportedCatalog.Snapshot catalog,
@@ -123,12 +126,23 @@ final class Imports {
     return shown;
   }
 
-  /** Returns the names that each linked datacenter exports, for the next run. */
+  /**
+   * Returns the names that each datacenter exports, to be stored. They are also kept after a
+   * separation, because the datacenter may be cut off when it is linked again.
+   */
   Map<String, Set<String>> directories() {
     Map<String, Set<String>> directories = new TreeMap<>();
     routes
         .linked()
         .forEach(each -> directories.put(each.name(), catalog(each.name()).exportedNames()));
+    int room = UNLINKED_NAMES_MAX;
+    for (Destination each : routes.destinations().values()) {
+      Set<String> names = state.storedDirectories.getOrDefault(each.name(), Set.of());
+      if (!directories.containsKey(each.name()) && !each.hasTombstone() && names.size() <= room) {
+        directories.put(each.name(), names);
+        room -= names.size();
+      }
+    }
     return directories;
   }
 

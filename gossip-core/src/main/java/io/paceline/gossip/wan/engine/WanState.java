@@ -58,7 +58,7 @@ final class WanState {
    */
   boolean knowsDatacenters;
 
-  /** The names that each linked datacenter was last known to export, also in an earlier run. */
+  /** The names that each datacenter was last known to export, also in an earlier run. */
   Map<String, Set<String>> storedDirectories;
 
   /** How often a limit has kept something from being imported or exported. */

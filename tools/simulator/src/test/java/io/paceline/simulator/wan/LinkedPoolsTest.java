@@ -665,7 +665,11 @@ final class LinkedPoolsTest {
 
     federation.reconfigure(refusing, config -> config.unlink(List.of()));
     restart(EAST, true);
+    run(15);
     assertLinked(FAR, EAST, WEST);
+    RemoteDatacenter west = plain(FAR).view(WEST).orElseThrow();
+    assertThat(west.mayHave("web")).isTrue();
+    assertThat(west.mayHave("typo")).isFalse();
   }
 
   @Test
