@@ -80,7 +80,7 @@ final class WanLimitsTest extends WanFixture {
         .join();
     await(() -> status(gateway).isGateway());
     // The hello of the gateway "e" in "east".
-    String hello = "57001d" + "01a16501c3a465617374919201a4656173740000c2010190c290900090";
+    String hello = "57001e" + "01a16501c3a465617374919201a4656173740000c2010190c20190900090";
     String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
 
     try (Socket peer =
