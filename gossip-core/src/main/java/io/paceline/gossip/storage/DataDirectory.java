@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
- * datacenters    the pool's identity, and the linked datacenters with gateways and exported names
+ * datacenters    the pool's state, and the linked datacenters with gateways and exported names
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
  * key-time       Lamport time of the last change of the keys, so that a replay is rejected

@@ -84,7 +84,7 @@ public final class NodeStore implements AutoCloseable {
     return directory == null ? Map.of() : directory.registrations(nodeName);
   }
 
-  /** Returns what the previous run knew of its pool's identity and of linked datacenters. */
+  /** Returns what the previous run knew of its pool's state and of linked datacenters. */
   public List<String> lastDatacenters() throws IOException {
     return directory == null ? List.of() : directory.datacenters();
   }

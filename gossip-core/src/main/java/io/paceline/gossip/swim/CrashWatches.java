@@ -125,8 +125,8 @@ final class CrashWatches {
   }
 
   /**
-   * One watched member. An established connection stays open until its replacement is acked, so
-   * that no crash falls between the two.
+   * One watched member. During a renewal, the established connection stays open until its
+   * replacement is acked, so that no crash falls between the two.
    */
   private final class Watch {
     final String member;

@@ -48,7 +48,11 @@ final class Links {
    * may have changed.
    */
   void updateConfig() {
-    state.joinTargets = dialer.joinTargets(state.joinTargets);
+    Map<HostAndPort, String> targets = dialer.joinTargets(state.joinTargets);
+    if (!state.knowsDatacenters) { // The member that has an address may not be known yet.
+      state.joinTargets.forEach(targets::putIfAbsent);
+    }
+    state.joinTargets = targets;
     LinkConfig current =
         new LinkConfig(state.linkConfig.version(), dialer.joined(), state.pool.unlinked());
     if (!current.equals(state.linkConfig)) {
@@ -106,7 +110,7 @@ final class Links {
 
   /**
    * Handles what another member knows of the pool. All members converge on the lowest ID and the
-   * highest version, whose join targets take precedence.
+   * highest version, whose join targets replace the remembered ones.
    */
   void onPoolState(PoolState other) {
     PoolState before = state.poolState();

@@ -339,10 +339,32 @@ final class Routes {
   /** Returns the graph of where the join addresses of all known datacenters lead. */
   JoinGraph joinGraph() {
     JoinGraph graph = new JoinGraph();
-    graph.add(state.pool.datacenter(), state.linkConfig.joined(), state.linkConfig.unlinked());
+    graph.add(
+        state.pool.datacenter(),
+        withNewNames(state.linkConfig.joined()),
+        state.linkConfig.unlinked());
     destinations.forEach(
-        (name, each) -> graph.add(name, each.joined(), each.route.pool().links().unlinked()));
+        (name, each) ->
+            graph.add(name, withNewNames(each.joined()), each.route.pool().links().unlinked()));
     return graph;
+  }
+
+  /**
+   * Adds the new names of renamed pools, because a join address leads to a pool whatever its name.
+   */
+  private List<String> withNewNames(List<String> joined) {
+    Stream<String> newNames =
+        joined.stream()
+            .flatMap(name -> Stream.ofNullable(destinations.get(name)))
+            .filter(target -> !target.isReachable())
+            .flatMap(target -> namesOfPool(target.route.pool().id()));
+    return Stream.concat(joined.stream(), newNames).distinct().toList();
+  }
+
+  private Stream<String> namesOfPool(long id) {
+    return Stream.concat(Stream.of(local()), destinations.values().stream().map(each -> each.route))
+        .filter(route -> route.pool().id() == id)
+        .map(Route::datacenter);
   }
 
   /** Decides which of the unreachable datacenters are expected back. */

@@ -19,6 +19,7 @@ import io.paceline.simulator.check.NoFalseFailures;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -786,6 +787,48 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_renamed_datacenter_stays_linked_although_the_host_of_the_join_address_is_gone() {
+    link();
+    run(30);
+    federation.crash(members(WEST, true).get(0), true);
+    run(60);
+
+    assertLinked(EAST, rename(WEST, "paris"));
+  }
+
+  @Test
+  void gateways_that_have_missed_a_rename_keep_the_datacenter_while_it_is_cut_off() {
+    link();
+    run(30);
+    List<WanMember> gateways = members(EAST, true);
+    gateways.forEach(member -> federation.crash(member, true));
+    run(40);
+    Site paris = rename(WEST, "paris");
+    federation.network.cut(WEST::has, EAST::has);
+    run(20);
+
+    gateways.forEach(federation::start);
+    run(30);
+    assertThat(federation.members(EAST)).allMatch(member -> member.view(paris).isPresent());
+  }
+
+  @Test
+  void members_store_where_the_join_address_of_another_member_leads() {
+    pool(WEST, config -> config);
+    pool(EAST, config -> config);
+    WanMember joiner = members(EAST, false).get(0);
+    federation.reconfigure(joiner, joining(WEST));
+    pool(FAR, joining(EAST));
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    joiner.stored = List.of();
+    restart(EAST, true);
+
+    removeJoinAddresses(FAR);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
   void a_hub_that_dials_nothing_forgets_a_spoke_whose_join_address_is_removed() {
     pool(WEST, config -> config.joinOnly(true));
     pool(EAST, joining(WEST));
@@ -1046,6 +1089,19 @@ final class LinkedPoolsTest {
     removeJoinAddresses(FAR);
     assertLinked(FAR);
     assertLinked(EAST, WEST);
+  }
+
+  /** Returns a site with the new name, by which other datacenters list the pool. */
+  private Site rename(Site site, String name) {
+    for (WanMember member : federation.members(site)) {
+      if (member.isRunning()) {
+        Map<String, String> tags = member.tags();
+        tags.put("dc", name);
+        federation.node(member).command(new Command.SetTags(tags));
+      }
+    }
+    run(60);
+    return new Site(name, 0);
   }
 
   private void removeJoinAddresses(Site site) {
