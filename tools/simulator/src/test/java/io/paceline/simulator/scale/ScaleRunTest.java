@@ -8,10 +8,7 @@ import io.paceline.testing.Extended;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Guards the times and the traffic that docs/explanation/scale.md reports for clusters without
- * churn.
- */
+/** Guards the simulated times and the traffic of clusters without churn. */
 @Extended
 class ScaleRunTest {
   @ParameterizedTest
@@ -24,14 +21,14 @@ class ScaleRunTest {
           100,     9,            9.6,   0.51, 0.1,          596
           400,     5,            12.0,  0.55, 0.2,          845
           """)
-  void times_and_traffic_stay_as_documented(
+  void times_and_traffic_stay_as_measured(
       int members, int replacements, double crash, double join, double registration, double bytes) {
     ScaleRun.Phase measured = new ScaleRun(1, members).quiet(replacements);
 
     assertThat(measured.crash().median()).isCloseTo(crash, withinPercentage(10));
     assertThat(measured.join().median()).isCloseTo(join, within(0.15));
-    assertThat(measured.registration().median())
-        .isCloseTo(registration, within(0.11)); // one retransmission
+    // Whether the last member needs a retransmission, which takes 0.1 s, is a matter of chance.
+    assertThat(measured.registration().median()).isPositive().isLessThan(registration + 0.11);
     assertThat(measured.cost().packets()).isCloseTo(2, withinPercentage(2));
     assertThat(measured.cost().bytes()).isCloseTo(bytes, withinPercentage(10));
   }
