@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** The remote datacenters as the local member shows them, each with the imported services. */
 final class Imports {
-  /** The limit on the names that are kept of all datacenters that are no longer linked. */
+  /** The limit on the total number of service names kept for unlinked datacenters. */
   private static final int UNLINKED_NAMES_MAX = 10_000;
 
   private record Shown(

@@ -394,11 +394,14 @@ final class Routes {
   }
 
   /**
-   * Lifts a separation whose cause is gone. Another gateway must still be waiting for the
-   * datacenter, which may otherwise have shut down in the meantime.
+   * Lifts a separation whose cause is gone. A local join address must lead to the datacenter, or
+   * another gateway must still be waiting for it. Otherwise it may have shut down in the meantime.
    */
   private void relinkIfExpected(Destination lost) {
-    if (withdrawalsOf(lost).stream().anyMatch(route -> !route.ended())
+    boolean expected =
+        state.linkConfig.joined().contains(lost.name())
+            || withdrawalsOf(lost).stream().anyMatch(route -> !route.ended());
+    if (expected
         && !isUnlinked(lost.route)
         && joinGraph().mayConnect(state.pool.datacenter(), lost.name())) {
       state.out.info("datacenter " + lost.name() + " is linked again, but is unreachable");

@@ -829,6 +829,60 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_join_address_that_returns_late_brings_back_a_datacenter_that_is_cut_off() {
+    pool(WEST, config -> config);
+    pool(EAST, config -> config);
+    register(web("a"));
+    WanMember joiner = members(EAST, false).get(0);
+    federation.reconfigure(joiner, joining(WEST));
+    pool(FAR, joining(EAST));
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    List<WanMember> east = federation.members(EAST);
+    east.forEach(member -> federation.crash(member, true));
+    east.stream().filter(member -> !member.equals(joiner)).forEach(federation::start);
+    run(30);
+
+    federation.start(joiner);
+    run(30);
+    assertLinked(EAST, WEST, FAR);
+    assertLinked(FAR, EAST, WEST);
+    assertThat(plain(EAST).view(WEST).orElseThrow().mayHave("web")).isTrue();
+    assertThat(plain(FAR).view(WEST).orElseThrow().mayHave("web")).isTrue();
+  }
+
+  @Test
+  void the_return_of_a_pool_with_copied_data_is_not_mistaken_for_a_rename() {
+    link();
+    pool(FAR, joining(EAST));
+    List<WanMember> copy = federation.members(FAR);
+    copy.forEach(member -> federation.crash(member, true));
+    copy.forEach(member -> member.stored = plain(WEST).stored);
+    copy.forEach(federation::start);
+    run(30);
+    federation.network.cut(WEST::has, member -> !WEST.has(member));
+    copy.forEach(member -> federation.node(member).command(new Command.Leave()));
+    run(30);
+    assertLinked(EAST, WEST);
+
+    copy.forEach(federation::start);
+    run(30);
+    assertLinked(EAST, WEST, FAR);
+  }
+
+  @Test
+  void an_unlink_removes_the_name_that_is_left_after_a_rename_was_undone() {
+    pool(EAST, config -> config);
+    pool(WEST, joining(EAST));
+    rename(WEST, "paris");
+    rename(WEST, "west");
+
+    federation.reconfigure(plain(EAST), config -> config.unlink(List.of("paris")));
+    run(15);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
   void a_hub_that_dials_nothing_forgets_a_spoke_whose_join_address_is_removed() {
     pool(WEST, config -> config.joinOnly(true));
     pool(EAST, joining(WEST));
