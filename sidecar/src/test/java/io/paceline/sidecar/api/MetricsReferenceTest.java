@@ -37,48 +37,20 @@ class MetricsReferenceTest {
           new Section(
               "Services",
               "paceline_service",
-              "A service is reported by the agents that run an instance of it, and by three more"
-                  + " agents ([ADR 130](../adr/0130-few-agents-report-each-service.md)). So"
-                  + " scrape all agents. An agent knows of a lost instance only if it was running"
-                  + " when that member failed."),
-          new Section("Gossip", "paceline_gossip", "Every member has these metrics."),
-          new Section(
-              "Catalog",
-              "paceline_catalog|paceline_checks",
-              "Every member has these metrics. A catalog is [current, stale or"
-                  + " unknown](catalog.md#current-stale-or-unknown)."),
-          new Section(
-              "Memory",
-              "paceline_heap",
-              "Every member has these metrics, for each [share of the heap](limits.md#memory)."),
+              "Only [a few agents](../adr/0130-few-agents-report-each-service.md) report each"
+                  + " service, so scrape all agents. An agent knows of a lost instance only if it"
+                  + " was running when that member failed."),
+          new Section("Gossip", "paceline_gossip", ""),
+          new Section("Catalog", "paceline_catalog|paceline_checks|paceline_heap", ""),
           new Section(
               "Linked datacenters",
               "paceline_wan",
               "A member has these metrics if it knows a gateway, a [linked"
                   + " datacenter](../how-to/link-datacenters.md) or a problem with a link."),
-          new Section(
-              "Certificates",
-              "paceline_tls",
-              "There is one series for each certificate file and each CA file in use."),
-          new Section("DNS", "paceline_dns", "Every agent has these metrics."),
-          new Section("HTTP", "paceline_http", "Every agent has these metrics."),
-          new Section(
-              "Multicast DNS",
-              "paceline_mdns",
-              "An agent with [`--mdns`](mdns.md) has these metrics."),
-          new Section(
-              "Consul",
-              "paceline_consul",
-              "An agent with [`--consul`](../how-to/replace-consul-agents.md) has these metrics."),
-          new Section(
-              "Kubernetes",
-              "paceline_kubernetes",
-              "An agent with [`--kubernetes-node`](../how-to/operate-in-kubernetes.md) has these"
-                  + " metrics."),
-          new Section(
-              "The agent's process",
-              "process|target|paceline_agent",
-              "Every agent has these metrics."));
+          new Section("DNS", "paceline_dns|paceline_mdns", ""),
+          new Section("Consul", "paceline_consul", ""),
+          new Section("Kubernetes", "paceline_kubernetes", ""),
+          new Section("The agent", "process|target|paceline_agent|paceline_http|paceline_tls", ""));
 
   /** Tables for the metrics whose only label has values that need an explanation. */
   private static final Map<String, String> VALUES =
@@ -96,6 +68,16 @@ class MetricsReferenceTest {
 
     String tables = SECTIONS.stream().map(MetricsReferenceTest::section).collect(joining("\n"));
     GeneratedPage.assertCurrent(Path.of("../docs/reference/metrics.md"), "metrics", tables);
+  }
+
+  /** The page states this rule, and has no column for the type. */
+  @Test
+  void the_name_and_the_labels_tell_the_type() {
+    for (DeclaredMetric metric : DeclaredMetric.ALL) {
+      String other = metric.family().tags().containsKey("le") ? "histogram" : "gauge";
+      String type = metric.name().endsWith("_total") ? "counter" : other;
+      assertThat(metric.type()).as(metric.name()).isEqualTo(type);
+    }
   }
 
   @Test
@@ -117,13 +99,11 @@ class MetricsReferenceTest {
 
   private static String section(Section section) {
     StringBuilder text = new StringBuilder();
-    text.append("## %s\n\n%s\n\n".formatted(section.title(), section.introduction()));
-    text.append("| name | type | labels | meaning |\n|---|---|---|---|\n");
+    text.append("## %s\n\n%s".formatted(section.title(), section.introduction()).strip());
+    text.append("\n\n| name | labels | meaning |\n|---|---|---|\n");
     for (DeclaredMetric metric : section.metrics()) {
       String meaning = GeneratedPage.cell(metric.family().description());
-      text.append(
-          "| `%s` | %s | %s | %s |\n"
-              .formatted(metric.name(), metric.type(), labels(metric), meaning));
+      text.append("| `%s` | %s | %s |\n".formatted(metric.name(), labels(metric), meaning));
     }
     for (DeclaredMetric metric : section.metrics()) {
       if (VALUES.containsKey(metric.name())) {
@@ -138,6 +118,9 @@ class MetricsReferenceTest {
   private static String labels(DeclaredMetric metric) {
     if (VALUES.containsKey(metric.name())) {
       return "`%s`: [see below](#%s)".formatted(onlyLabel(metric), metric.name());
+    }
+    if (metric.family().tags().containsKey("share")) {
+      return "`share`: [its name](limits.md#memory) in lower case";
     }
     return metric.family().tags().entrySet().stream()
         .map(

@@ -41,8 +41,9 @@ class CommandLineReferenceTest {
   void the_page_of_commands_is_current() throws IOException {
     Path page = REFERENCE.resolve("command-line.md");
     GeneratedPage.assertCurrent(page, "connection", arguments(connectionOptions().stream()));
-    GeneratedPage.assertCurrent(
-        page, "commands", commands.stream().map(this::section).collect(joining("\n\n")));
+    Stream<String> sections =
+        commands.stream().filter(command -> !command.name().equals("help")).map(this::section);
+    GeneratedPage.assertCurrent(page, "commands", sections.collect(joining("\n\n")));
   }
 
   @Test
@@ -87,7 +88,6 @@ class CommandLineReferenceTest {
       return String.join("\n\n", parts);
     }
     if (!ownArguments(command).isEmpty()) {
-      parts.add("```text\n" + synopsis(command) + "\n```");
       parts.add(arguments(ownArguments(command).stream()));
     }
     if (!examples(command).isEmpty()) {
@@ -96,14 +96,11 @@ class CommandLineReferenceTest {
     return String.join("\n\n", parts);
   }
 
-  private String synopsis(CommandSpec command) {
-    StringBuilder text = new StringBuilder("paceline " + command.name());
-    for (ArgSpec argument : ownArguments(command)) {
-      boolean required = argument.isOption() ? argument.required() : argument.arity().min() > 0;
-      String form = required ? form(argument) : "[" + form(argument) + "]";
-      text.append(' ').append(form).append(argument.isMultiValue() ? "..." : "");
-    }
-    return text.toString();
+  /** As in a synopsis: in brackets if it is optional, and with dots if it may be repeated. */
+  private static String usage(ArgSpec argument) {
+    boolean required = argument.isOption() ? argument.required() : argument.arity().min() > 0;
+    String form = required ? form(argument) : "[" + form(argument) + "]";
+    return argument.isMultiValue() ? form + "..." : form;
   }
 
   /** Options first. Omits those that the page lists once for all commands. */
@@ -125,7 +122,7 @@ class CommandLineReferenceTest {
             argument ->
                 "- `%s`: %s"
                     .formatted(
-                        form(argument), markdown(sentences(List.of(argument.description())))))
+                        usage(argument), markdown(sentences(List.of(argument.description())))))
         .collect(joining("\n"));
   }
 
