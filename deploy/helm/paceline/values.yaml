@@ -1,4 +1,4 @@
-# The table in docs/reference/kubernetes.md is generated from this file. values.schema.json rejects unknown keys.
+# `NAME` stands for the name that `fullnameOverride` describes. values.schema.json rejects unknown keys.
 
 # For a parent chart, whose dependency may have `condition: paceline.enabled`. This chart itself ignores it.
 enabled: true
