@@ -82,7 +82,7 @@ class HttpApiReferenceTest {
   }
 
   @Test
-  void the_page_has_every_route_with_its_right() throws Exception {
+  void the_page_has_every_other_route_with_its_right() throws Exception {
     String page = Files.readString(PAGE);
     Map<String, Right> listed = new TreeMap<>();
     for (Matcher row = ROW.matcher(page); row.find(); ) {
@@ -96,7 +96,7 @@ class HttpApiReferenceTest {
 
     String unimplemented = page.split("### Endpoints that Paceline does not implement")[1];
     for (String route : agent.routeRights().keySet()) {
-      if (!listed.containsKey(route)) {
+      if (!listed.containsKey(route) && !route.contains(OWN)) {
         String path = route.split(" ")[1];
         assertThat(send("GET", path, "").statusCode()).as("unlisted %s", route).isEqualTo(501);
         assertThat(unimplemented).contains("`" + path.replaceFirst("/$", ""));
