@@ -13,7 +13,6 @@ public final class ConsulExample {
   private ConsulExample() {}
 
   public static void main(String[] args) throws Exception {
-    // region register
     ConsulServers servers = ConsulServers.of(ConsulConfig.of("10.0.0.1:8500", "10.0.0.2:8500"));
 
     AgentlessRegistration registration =
@@ -23,7 +22,6 @@ public final class ConsulExample {
 
     ServiceCatalog catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     catalog.load("db").thenRun(() -> System.out.println(catalog.lookup("db")));
-    // endregion
     Thread.currentThread().join();
   }
 }
