@@ -18,14 +18,12 @@ public final class DnsExample {
     try (Paceline paceline = Paceline.builder().join(args).start()) {
       paceline.register("web", 8080);
       ServiceCatalog catalog = paceline.catalog();
-      // region dns
       DnsConfig config = DnsConfig.builder().domain("consul.").datacenter("dc1").build();
       try (DnsServer server = DnsServer.start(config, catalog)) {
         int port = server.address().getPort();
         System.out.println("dig @127.0.0.1 -p " + port + " web.service.consul");
         Thread.currentThread().join(); // until the process is stopped
       }
-      // endregion
     }
   }
 }

@@ -19,7 +19,6 @@ public final class MdnsExample {
   }
 
   private static void run(GossipNode node) throws Exception {
-    // region mdns
     MdnsConfig config =
         MdnsConfig.builder(InetAddress.getByName("192.168.1.5")) // selects the interface
             .publish(List.of("web")) // services of this node to publish
@@ -30,6 +29,5 @@ public final class MdnsExample {
       System.out.println(bridge.status());
       Thread.currentThread().join(); // until the process is stopped
     }
-    // endregion
   }
 }
