@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.groupingBy;
+import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,8 +45,7 @@ class SpringPropertiesReferenceTest {
           Settings.JOIN,
           "127.0.0.1:7946, unless --bind, --consul or --agent is set");
 
-  private record Property(
-      String group, String name, String type, String byDefault, String description) {
+  private record Property(String name, String type, String byDefault, String description) {
     static Property of(Setting<?> setting) {
       String byDefault = DEFAULTS.getOrDefault(setting, setting.defaultText());
       boolean isLiteral = byDefault.matches("(?!off$)\\S+");
@@ -60,7 +59,6 @@ class SpringPropertiesReferenceTest {
         sentences.add("Default: " + byDefault + ".");
       }
       return new Property(
-          setting.section(),
           setting.property(),
           javaType(setting.type()),
           isLiteral ? byDefault : "",
@@ -68,10 +66,8 @@ class SpringPropertiesReferenceTest {
     }
 
     static Property of(Map<?, ?> json) {
-      String name = Objects.toString(json.get("name"));
       return new Property(
-          name.substring(0, name.lastIndexOf('.')),
-          name,
+          Objects.toString(json.get("name")),
           Objects.toString(json.get("type")),
           Objects.toString(json.get("defaultValue"), "").replaceFirst("\\.0$", ""),
           Objects.toString(json.get("description"), ""));
@@ -118,7 +114,6 @@ class SpringPropertiesReferenceTest {
   private static List<Property> undeclared() {
     Property indicator =
         new Property(
-            "management.health.paceline",
             "management.health.paceline.enabled",
             "java.lang.Boolean",
             "true",
@@ -139,17 +134,16 @@ class SpringPropertiesReferenceTest {
   void the_page_is_current() throws IOException {
     // The page of options describes the settings that the agent has too.
     List<String> options = Settings.all().stream().map(Setting::property).toList();
-    for (Map.Entry<String, List<Property>> group :
+    String rows =
         properties().stream()
             .filter(property -> !options.contains(property.name()))
-            .collect(groupingBy(Property::group))
-            .entrySet()) {
-      GeneratedPage.assertCurrent(
-          inRepository("docs/reference/spring-properties.md"),
-          group.getKey(),
-          "| Property | Type | Default | Description |\n|---|---|---|---|\n"
-              + group.getValue().stream().map(this::row).collect(joining("\n")));
-    }
+            .sorted(comparing(Property::name))
+            .map(this::row)
+            .collect(joining("\n"));
+    GeneratedPage.assertCurrent(
+        inRepository("docs/reference/spring-properties.md"),
+        "properties",
+        "| Property | Type | Default | Description |\n|---|---|---|---|\n" + rows);
   }
 
   private String row(Property property) {
