@@ -147,9 +147,7 @@ class ArchitectureTest {
   @Test
   void the_documented_api_is_what_the_modules_export() throws IOException {
     assertThat(
-            find(
-                    "(?m)^\\|.*\\| `(io\\.paceline[\\w.]*)` \\|[^|]*\\|$",
-                    "docs/reference/api-stability.md")
+            find("`(io\\.paceline[\\w.]*)`", "docs/reference/api-stability.md")
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(exportedPackages());
   }
