@@ -23,7 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 
-/** The snippets of the catalog guide. */
+/** Registers, looks up, calls and drains services. */
 public final class CatalogExample {
   private CatalogExample() {}
 
@@ -43,7 +43,6 @@ public final class CatalogExample {
   }
 
   private static void register(ServiceRegistry registry) {
-    // region register
     ServiceInstance orders =
         ServiceInstance.builder("orders")
             .id("orders-1")
@@ -54,9 +53,7 @@ public final class CatalogExample {
             .warmUp(Duration.ofMinutes(1)) // the share grows over this time
             .build();
     registry.register(orders).join();
-    // endregion
 
-    // region check
     HealthCheck http =
         HealthCheck.http("http://127.0.0.1:8080/healthz")
             .interval(Duration.ofSeconds(5))
@@ -75,7 +72,6 @@ public final class CatalogExample {
     registry.register(orders, List.of(http, heap, ttl)).join();
 
     registry.report("orders-1", "ttl", CheckResult.passing("42 orders done")).join();
-    // endregion
   }
 
   private static void read(ServiceCatalog catalog) {
@@ -94,9 +90,7 @@ public final class CatalogExample {
   }
 
   private static void choose(GossipNode node) throws InterruptedException {
-    // region choose
     ServiceChooser billing = node.chooser("billing").zone("eu-1a").build();
-    // endregion
     billing.choose().ifPresent(CatalogExample::report);
     try {
       call(billing, HttpClient.newHttpClient(), Duration.ofSeconds(10));
@@ -120,19 +114,15 @@ public final class CatalogExample {
   }
 
   private static void report(Chosen chosen) {
-    // region report
     try (CallAttempt attempt = chosen.begin()) {
       System.out.println("calling " + attempt.entry().address());
       attempt.end(CallOutcome.SUCCESS);
     }
-    // endregion
   }
 
   private static void drain(ServiceRegistry registry) {
-    // region drain
     registry.drain("orders-1", Duration.ofSeconds(30)).join(); // peers send it no new work
     // … finish what is under way …
     registry.deregister("orders-1").join();
-    // endregion
   }
 }

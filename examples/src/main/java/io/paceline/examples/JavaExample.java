@@ -24,9 +24,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 
-/**
- * Everything that a member can do besides registering and looking up: the snippets of the guide.
- */
+/** Everything that a member can do besides registering and looking up. */
 public final class JavaExample {
 
   private JavaExample() {}
@@ -71,7 +69,6 @@ public final class JavaExample {
   }
 
   private static Subscription members(GossipNode node) {
-    // region members
     for (Member member : node.members()) {
       System.out.println(member.name() + " " + member.status() + " " + member.tags());
     }
@@ -89,35 +86,27 @@ public final class JavaExample {
                 System.out.println("event " + event.name());
               }
             });
-    // endregion
     return subscription;
   }
 
   private static void events(GossipNode node) {
-    // region event
     boolean coalesce = true; // a receiver may skip all but the latest event of this name
     node.fireEvent("deploy", "v2".getBytes(UTF_8), coalesce).join();
-    // endregion
   }
 
   private static void queries(GossipNode node) {
-    // region query
     node.handleQuery("uptime", query -> query.respond("3 days".getBytes(UTF_8)));
 
     QueryRequest request = QueryRequest.builder("uptime").filterTag("role", "^orders$").build();
     QueryProgress.Finished finished = node.query(request).join(); // completes at the timeout
     finished.responses().forEach((member, response) -> System.out.println(member + " responded"));
-    // endregion
   }
 
   private static void tags(GossipNode node) {
-    // region tags
     node.setTags(Map.of("role", "orders", "version", "2")).join(); // replaces all tags
-    // endregion
   }
 
   private static Subscription watch(Paceline paceline) {
-    // region watch
     Subscription watch =
         paceline
             .catalog()
@@ -130,7 +119,6 @@ public final class JavaExample {
                     System.out.println("new instance at " + added.entry().address());
                   }
                 });
-    // endregion
     return watch;
   }
 
@@ -148,12 +136,10 @@ public final class JavaExample {
   private static void rotate(GossipNode node) {
     byte[] newKey = new byte[32];
     new SecureRandom().nextBytes(newKey);
-    // region keys
     KeyringReport report = node.keyring().install(newKey).join();
     if (report.isComplete()) { // each member has the key: now all can encrypt with it
       report = node.keyring().use(newKey).join();
     }
-    // endregion
     System.out.println("key rotated: " + report.isComplete());
   }
 }

@@ -10,7 +10,6 @@ public final class PacelineExample {
 
   /** Takes no arguments; the agent's {@code PACELINE_*} variables replace the addresses. */
   public static void main(String[] args) throws Exception {
-    // region member
     try (Paceline paceline =
         Paceline.builder()
             .join("localhost") // gossip: further copies of this program find the first
@@ -25,6 +24,5 @@ public final class PacelineExample {
       System.out.println("dig @127.0.0.1 -p " + port + " +short _web._tcp.service.consul TXT");
       Thread.currentThread().join(); // Ctrl-C or SIGTERM leaves gossip and Consul
     }
-    // endregion
   }
 }
