@@ -298,7 +298,8 @@ public final class TestCluster implements AutoCloseable {
    * </ul>
    *
    * <p>Lookups and choosers show that state afterwards; listeners may get it a little later. A node
-   * that has lost most of its peers keeps their instances as stale, as it does in production.
+   * that has lost most of its peers hides their instances, and its catalog is stale, as in
+   * production.
    *
    * @throws AssertionError if the timeout expires or the thread is interrupted first. The message
    *     has a line for each difference

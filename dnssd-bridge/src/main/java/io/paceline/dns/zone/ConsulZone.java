@@ -25,7 +25,7 @@ import org.xbill.DNS.Type;
 
 /**
  * The zone with Consul's names: services, tags, nodes and addresses. What differs from Consul, and
- * which standard requires it, is listed in {@code docs/reference/dns.md}. Immutable.
+ * which standard requires it, is listed in the tests' {@code ConsulDifference}. Immutable.
  */
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
