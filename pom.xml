@@ -95,7 +95,7 @@
     <failOnWarnings>false</failOnWarnings>
     <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profiles "interop" and "extended" select the others. -->
     <paceline.suite>portable</paceline.suite>
-    <test.tags>!interop &amp; !extended</test.tags>
+    <test.tags>!interop &amp; !extended &amp; !expensive</test.tags>
     <!-- A test named with -Dtest or -Dit.test is in only one of the modules that -am builds. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -456,11 +456,19 @@
 
   <profiles>
     <profile>
-      <!-- The tests that need Linux, root or real programs. .ci/interop installs those and uses this profile. -->
+      <!-- All portable tests, also those that are marked @Expensive. -->
+      <id>expensive</id>
+      <properties>
+        <test.tags>!interop &amp; !extended</test.tags>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- The tests that need Linux, root or real programs, and the expensive ones. .ci/interop installs the programs and uses this profile. -->
       <id>interop</id>
       <properties>
         <paceline.suite>interop</paceline.suite>
-        <test.tags>(interop | both-suites) &amp; !extended</test.tags>
+        <test.tags>(interop | both-suites | expensive) &amp; !extended</test.tags>
       </properties>
     </profile>
 

@@ -24,7 +24,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: mvn -B verify
+      - run: mvn -B verify -Pexpensive
 
   interop:
     runs-on: ubuntu-latest

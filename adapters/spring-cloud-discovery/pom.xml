@@ -15,7 +15,6 @@
 
   <properties>
     <module.name>io.paceline.spring</module.name>
-    <test.processes>2</test.processes>
     <feign.version>13.6</feign.version>
     <spring-cloud-gateway.version>4.3.5</spring-cloud-gateway.version>
   </properties>

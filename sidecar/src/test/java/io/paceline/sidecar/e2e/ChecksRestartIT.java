@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of services and their checks when an agent with a data directory is killed. */
+@Expensive
 class ChecksRestartIT {
 
   @TempDir Path directory;

@@ -10,6 +10,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.xbill.DNS.Type;
  * Agents from the packaged jar, used as their users use them: two that all tests share, and a third
  * for each test that stops one.
  */
+@Expensive
 class ClusterIT {
   private static final int ALIVE = 1; // Serf's numbers
   private static final int LEFT = 3;

@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Expensive;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The agent overrides some of Netty's settings, and an operator may set them back. */
+@Expensive
 @JvmOnly
 class NettySettingsIT {
   @TempDir Path directory;

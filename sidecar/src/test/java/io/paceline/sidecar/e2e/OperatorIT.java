@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operator commands and third-party tools against two packaged agents with encrypted gossip. */
+@Expensive
 class OperatorIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
   private static final String NEXT = "AAECAwQFBgcICQoLDA0ODw==";

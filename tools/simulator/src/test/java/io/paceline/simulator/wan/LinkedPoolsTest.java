@@ -16,6 +16,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/reference/datacenters.md, in virtual time. */
+@Expensive
 final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
