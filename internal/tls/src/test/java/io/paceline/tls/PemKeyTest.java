@@ -14,7 +14,10 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 final class PemKeyTest {
-  /** PKCS #8 of an RSA key of 2048 bits: so many bytes of algorithm and lengths come first. */
+  /** The format does not depend on the size, and a larger key takes seconds to generate. */
+  private static final int RSA_BITS = 1024;
+
+  /** The bytes of algorithm and lengths that come before an RSA key in PKCS #8. */
   private static final int RSA_HEAD = 26;
 
   private static PrivateKey read(String label, byte[] der) throws IOException {
@@ -33,14 +36,14 @@ final class PemKeyTest {
 
   @Test
   void modern_form_is_read_whatever_the_algorithm() throws Exception {
-    for (PrivateKey key : new PrivateKey[] {generate("RSA", 2048), generate("EC", 256)}) {
+    for (PrivateKey key : new PrivateKey[] {generate("RSA", RSA_BITS), generate("EC", 256)}) {
       assertThat(read("PRIVATE KEY", key.getEncoded())).isEqualTo(key);
     }
   }
 
   @Test
   void old_form_of_rsa_is_read() throws Exception {
-    PrivateKey key = generate("RSA", 2048);
+    PrivateKey key = generate("RSA", RSA_BITS);
     byte[] inner = Arrays.copyOfRange(key.getEncoded(), RSA_HEAD, key.getEncoded().length);
     assertThat(read("RSA PRIVATE KEY", inner)).isEqualTo(key);
   }
