@@ -88,15 +88,23 @@ final class ServicesCommand implements Callable<Integer> {
           instance.get("ID").getAsString(),
           instance.get("Node").getAsString(),
           address(instance),
-          instance.get("Status").getAsString() + (isStale(instance) ? " (stale)" : ""),
+          status(instance),
           String.join(",", AgentJson.texts(instance, "Tags")),
           attributes(instance.getAsJsonObject("Attributes")));
     }
     return table.toString();
   }
 
-  private static boolean isStale(JsonObject instance) {
-    return instance.has("Stale") && instance.get("Stale").getAsBoolean();
+  /** Returns the health of an instance, and the other reasons why callers may avoid it. */
+  static String status(JsonObject instance) {
+    return AgentJson.text(instance, "Status")
+        + (instance.has("DrainingUntil") ? " (draining)" : "")
+        + (isTrue(instance, "Suspect") ? " (suspect)" : "")
+        + (isTrue(instance, "Stale") ? " (stale)" : "");
+  }
+
+  private static boolean isTrue(JsonObject instance, String field) {
+    return instance.has(field) && instance.get(field).getAsBoolean();
   }
 
   static String address(JsonObject instance) {

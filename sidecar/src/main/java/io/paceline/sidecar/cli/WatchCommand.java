@@ -119,8 +119,7 @@ final class WatchCommand implements Callable<Integer> {
     private String service(JsonObject data) {
       String id = text(data, "ID");
       String node = text(data, "Node");
-      String status =
-          text(data, "Status") + (data.get("Suspect").getAsBoolean() ? " (suspect)" : "");
+      String status = ServicesCommand.status(data);
       return line(now(), what(id + "@" + node), id, node, ServicesCommand.address(data), status);
     }
 

@@ -106,6 +106,9 @@ class OperatorIT {
       succeed(b.cli("register", "--name", "seen", "--id", "s1", "--port", "80"));
       succeed(b.cli("register", "--name", "unseen", "--port", "81"));
       eventually(() -> text.out().matches("(?s).* new +s1 +b +127.0.0.1:80 +passing\n.*"));
+      succeed(b.cli("drain", "s1", "--linger", "1ms"));
+      eventually(() -> text.out().matches("(?s).* s1 +b +\\S+ +passing \\(draining\\)\n.*"));
+      assertThat(b.cli("services", "seen").out()).containsOnlyOnce("passing (draining)");
       succeed(b.cli("deregister", "s0"));
       succeed(b.cli("deregister", "s1"));
       succeed(b.cli("deregister", "unseen"));
