@@ -17,8 +17,6 @@
     <test.processes>5</test.processes>
     <!-- The tests in the package wan take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <!-- The tests of wan take longest, so they start first. -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
