@@ -456,8 +456,13 @@
 
   <profiles>
     <profile>
-      <!-- All portable tests, also those that are marked @Expensive. -->
+      <!-- All portable tests, also those that are marked @Expensive. -Dtest=NAME activates it, so that a test that is named always runs. -->
       <id>expensive</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
         <test.tags>!interop &amp; !extended</test.tags>
       </properties>
