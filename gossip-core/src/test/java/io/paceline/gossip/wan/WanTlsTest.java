@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Datacenters that are linked by mutual TLS. */
+@Expensive
 final class WanTlsTest extends WanFixture {
   @Test
   @Promise("W2")

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Expensive;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
 import io.paceline.tls.PemTls;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
+@Expensive
 class AgentCertificatesTest {
   private static final String WAN =
       "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";

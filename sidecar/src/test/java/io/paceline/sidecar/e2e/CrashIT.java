@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.testing.Expensive;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The owner of a service is killed while clients ask for it. */
+@Expensive
 class CrashIT {
   private static final Duration CHANGED_MAX = Duration.ofSeconds(90);
   private static final String QUESTION = "web.service.consul";

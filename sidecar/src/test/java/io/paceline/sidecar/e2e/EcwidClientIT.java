@@ -10,6 +10,7 @@ import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.health.model.HealthService;
+import io.paceline.testing.Expensive;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The client library that Spring Cloud Consul 4 and many others are built on, and the calls that
  * Spring Cloud makes: register with a TTL check, heartbeat, watch the catalog, look up, deregister.
  */
+@Expensive
 class EcwidClientIT {
   @TempDir Path directory;
 
