@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.paceline.gossip</module.name>
-    <test.processes>5</test.processes>
+    <test.processes>4</test.processes>
     <!-- The tests in the package wan take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>

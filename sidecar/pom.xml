@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
-    <test.processes>3</test.processes>
+    <test.processes>2</test.processes>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- Logback is the provider of SLF4J here, also in tests. -->
     <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>

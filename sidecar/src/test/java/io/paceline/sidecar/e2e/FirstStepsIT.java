@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Expensive;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +40,7 @@ class FirstStepsIT {
   }
 
   @Test
+  @Expensive
   void second_agent_with_the_same_name_ends_and_names_the_option(@TempDir Path other) {
     try (RunningAgent peer = RunningAgent.start(directory, "peer", "--join", agent.gossip())) {
       await().until(() -> run("members").out().contains(peer.name()));
@@ -50,6 +52,7 @@ class FirstStepsIT {
   }
 
   @Test
+  @Expensive
   void check_and_maintenance_decide_the_health_of_an_instance() {
     String url = "http://" + agent.http();
     run("register", "--name", "web", "--port", "80", "--check", url + "/healthz");
