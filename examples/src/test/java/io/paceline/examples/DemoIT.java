@@ -6,6 +6,7 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,15 +20,18 @@ class DemoIT {
   @TempDir Path directory;
 
   @Test
-  void demo_shows_a_response_with_two_instances_and_then_one_with_the_survivor()
-      throws IOException {
+  void demo_shows_two_instances_and_then_the_survivor_and_leaves_no_process() throws IOException {
     try (Shell shell = new Shell(directory, Map.of())) {
-      String[] halves = shell.java("-jar", DEMO, "--exit").awaitExit(0).split("was killed");
+      Shell.Job demo = shell.java("-jar", DEMO);
+      demo.awaitOutput("peer-2 is up");
+      List<ProcessHandle> peers = demo.process().descendants().toList();
+      String[] halves = demo.awaitExit(0).split("was killed");
+      assertThat(peers).isNotEmpty().noneMatch(ProcessHandle::isAlive);
       assertThat(halves).hasSize(2);
       assertThat(halves[0]).contains("$ dig @127.0.0.1").contains(" 8081 ").contains(" 8082 ");
       assertThat(halves[1]).contains("the answer is").contains(" 8081 ").doesNotContain(" 8082 ");
-      assertThat(halves[0]).containsPattern("TXT.*srv-port=8082\" \"path=/cart/v2\"");
-      assertThat(halves[1]).containsPattern("TXT.*srv-port=8081.*path=/cart").doesNotContain("/v2");
+      assertThat(halves[0]).containsPattern("srv-port=8082\" \"path=/cart/v2\"");
+      assertThat(halves[1]).containsPattern("srv-port=8081.*path=/cart").doesNotContain("/v2");
     }
   }
 
@@ -37,7 +41,7 @@ class DemoIT {
     RealProgram.CURL.path();
     RealProgram.DIG.path();
     try (Shell shell = new Shell(directory, Map.of())) {
-      String out = shell.java("-jar", DEMO).awaitOutput("--node peer-4");
+      String out = shell.java("-jar", DEMO, "--keep-running").awaitOutput("--node peer-4");
       assertThat(shell.run(command(out, "a service by DNS"))).contains(" 8081 ");
       assertThat(shell.run(command(out, "by HTTP"))).contains("\"Port\":8081");
       assertThat(shell.run(command(out, "why peer-3 failed"))).contains("crashed");

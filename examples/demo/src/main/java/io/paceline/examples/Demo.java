@@ -12,8 +12,8 @@ import picocli.CommandLine.Help.Ansi;
 /**
  * The README's first command. It starts two agents and an application with the library, each in a
  * process of its own, registers a service at two of them and queries the third for its SRV and TXT
- * records. Then it kills the application and shows the response without it. The other two peers
- * keep running until Ctrl-C; with {@code --exit} the program ends instead.
+ * records. Then it kills the application and shows the response without it. With {@code
+ * --keep-running}, the agents then stay up until Ctrl-C.
  */
 public final class Demo {
   private static final int FIRST_PORT = 8081;
@@ -25,43 +25,44 @@ public final class Demo {
   private Demo() {}
 
   public static void main(String[] args) throws Exception {
-    if (!Set.of("--exit").containsAll(List.of(args))) {
-      System.err.println("usage: java -jar paceline-demo.jar [--exit]");
+    if (!Set.of("--keep-running").containsAll(List.of(args))) {
+      System.err.println("usage: java -jar paceline-demo.jar [--keep-running]");
       System.exit(2);
     }
-    step("Three peers, each in a process of its own:");
+    step("Starting three peers, each in its own process:");
     try (Peer first = Peer.start("peer-1", List.of());
         Peer second = Peer.start("peer-2", List.of("--join", first.gossip()));
         DemoApplication third =
             DemoApplication.start("peer-3", first.gossip(), SECOND_PORT, "/cart/v2")) {
       run(first, second, third);
-      if (args.length == 0) {
+      if (args.length > 0) {
         keepRunning(first);
       }
     }
+    step("\nAll peers have stopped. To explore the cluster, run the demo with --keep-running.");
   }
 
   private static void run(Peer first, Peer second, DemoApplication third)
       throws IOException, InterruptedException, TimeoutException {
     second.register("web", FIRST_PORT, "/cart");
-    SrvQuery question = new SrvQuery(first.dns(), "_web._tcp.service.consul");
-    await(question, List.of(FIRST_PORT, SECOND_PORT));
-    step("\npeer-2 and peer-3 registered \"web\"; peer-1 answers for it:");
-    show(question);
+    SrvQuery query = new SrvQuery(first.dns(), "_web._tcp.service.consul");
+    await(query, List.of(FIRST_PORT, SECOND_PORT));
+    step("\npeer-2 and peer-3 registered \"web\". peer-1 learned of it by gossip:");
+    show(query);
 
     Thread.sleep(READING_MILLIS);
     long killedNanos = System.nanoTime();
     third.kill();
-    await(question, List.of(FIRST_PORT));
+    await(query, List.of(FIRST_PORT));
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
-    step("\npeer-3 was killed (SIGKILL). After " + millis + " ms the answer is");
-    show(question);
+    step("\npeer-3 was killed (SIGKILL). After " + millis + " ms, the answer is:");
+    show(query);
   }
 
   private static void keepRunning(Peer peer) throws InterruptedException {
     String agent = "java -jar sidecar/target/paceline.jar ";
     step("\npeer-1 and peer-2 keep running until Ctrl-C. Try in another terminal:");
-    command("the page of peer-1", "http://" + peer.http() + "/");
+    command("the status page", "http://" + peer.http() + "/");
     command(
         "a service by DNS",
         "dig @127.0.0.1 -p " + peer.dns().getPort() + " web.service.consul SRV");
@@ -80,23 +81,23 @@ public final class Demo {
     System.out.printf("  %-19s %s%n", purpose, command);
   }
 
-  /** In colour on a terminal. */
+  /** In color on a terminal. */
   private static void step(String text) {
     System.out.println(Ansi.AUTO.string("@|bold,cyan " + text + "|@"));
   }
 
-  private static void show(SrvQuery question) {
+  private static void show(SrvQuery query) {
     for (int type : List.of(Type.SRV, Type.TXT)) {
-      System.out.println("  $ " + question.digLine(type));
-      question.answerLines(type).forEach(line -> System.out.println("  " + line));
+      System.out.println("  $ " + query.digLine(type));
+      query.answerLines(type).forEach(line -> System.out.println("  " + line));
     }
   }
 
   /** Queries until the response has these ports. */
-  private static void await(SrvQuery question, List<Integer> ports)
+  private static void await(SrvQuery query, List<Integer> ports)
       throws InterruptedException, TimeoutException {
     long start = System.nanoTime();
-    while (!question.ports().equals(ports)) {
+    while (!query.ports().equals(ports)) {
       if (System.nanoTime() - start > CHANGE_MAX.toNanos()) {
         throw new TimeoutException("no answer with the ports " + ports);
       }

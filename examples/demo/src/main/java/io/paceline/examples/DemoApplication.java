@@ -2,19 +2,16 @@ package io.paceline.examples;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
-/** A Java application that embeds a member and offers "web", in a process that can be killed. */
+/** A Java application that embeds a member and registers "web", in a process that can be killed. */
 final class DemoApplication implements AutoCloseable {
-  private final Process process;
+  private final DemoProcess jvm;
 
-  private DemoApplication(Process process) {
-    this.process = process;
+  private DemoApplication(DemoProcess jvm) {
+    this.jvm = jvm;
   }
 
   /** The entry point of the process. Arguments: NAME SEED PORT PATH. */
@@ -31,38 +28,17 @@ final class DemoApplication implements AutoCloseable {
 
   /** Returns when it has registered its instance. */
   static DemoApplication start(String name, String seed, int port, String path) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classPath = System.getProperty("java.class.path");
-    Process process =
-        new ProcessBuilder(
-                java,
-                "-cp",
-                classPath,
-                DemoApplication.class.getName(),
-                name,
-                seed,
-                "" + port,
-                path)
-            .redirectError(ProcessBuilder.Redirect.DISCARD) // its log
-            .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // also on Ctrl-C
-    BufferedReader out =
-        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    String line = out.readLine(); // null if the process ended instead
-    if (line == null) {
-      throw new IOException(name + " did not start");
-    }
-    System.out.println("  " + line);
-    return new DemoApplication(process);
+    List<String> arguments = List.of(name, seed, String.valueOf(port), path);
+    return new DemoApplication(DemoProcess.start(DemoApplication.class.getName(), arguments));
   }
 
   /** Sends SIGKILL, and does not wait for the end of the process. */
   void kill() {
-    process.destroyForcibly();
+    jvm.process().destroyForcibly();
   }
 
   @Override
   public void close() {
-    kill();
+    jvm.close();
   }
 }

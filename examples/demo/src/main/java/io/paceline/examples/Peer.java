@@ -1,15 +1,12 @@
 package io.paceline.examples;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,13 +19,13 @@ final class Peer implements AutoCloseable {
           "(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP ([^\\s,]+)(?:, WAN \\S+:(\\d+))?");
   private static final int MILLIS_MAX = 60_000;
 
-  private final Process process;
+  private final DemoProcess process;
   private final String gossip;
   private final int dnsPort;
   private final String http;
   private final int wanPort;
 
-  private Peer(Process process, Matcher banner) {
+  private Peer(DemoProcess process, Matcher banner) {
     this.process = process;
     this.gossip = banner.group(2);
     this.dnsPort = Integer.parseInt(banner.group(3));
@@ -36,34 +33,19 @@ final class Peer implements AutoCloseable {
     this.wanPort = banner.group(5) == null ? 0 : Integer.parseInt(banner.group(5));
   }
 
-  /** Runs {@code Paceline agent} with this program's class path and waits until it is listening. */
+  /** Runs {@code paceline agent} with this program's class path and waits until it is listening. */
   static Peer start(String name, List<String> options) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of("io.paceline.sidecar.Main", "agent", "--profile", "local"));
+    List<String> command = new ArrayList<>(List.of("agent", "--profile", "local"));
     command.addAll(List.of("--node", name, "--bind", "127.0.0.1:0"));
     command.addAll(List.of("--dns", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     command.addAll(options);
-    Process process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.DISCARD) // its log
-            .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // also on Ctrl-C
-    return new Peer(process, banner(process));
-  }
-
-  private static Matcher banner(Process process) throws IOException {
-    BufferedReader out =
-        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    String line = out.readLine(); // null if the process ended instead
-    Matcher banner = BANNER.matcher(line == null ? "" : line);
+    DemoProcess process = DemoProcess.start("io.paceline.sidecar.Main", command);
+    Matcher banner = BANNER.matcher(process.banner());
     if (!banner.matches()) {
-      process.destroyForcibly();
-      throw new IOException("the peer did not start; run its command by hand to see why");
+      process.close();
+      throw new IOException(name + " did not print its addresses");
     }
-    System.out.println("  " + line);
-    return banner;
+    return new Peer(process, banner);
   }
 
   String gossip() {
@@ -115,13 +97,8 @@ final class Peer implements AutoCloseable {
     }
   }
 
-  /** Sends SIGKILL, so that the agent cannot leave gracefully. */
-  void kill() throws InterruptedException {
-    process.destroyForcibly().waitFor();
-  }
-
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
   }
 }

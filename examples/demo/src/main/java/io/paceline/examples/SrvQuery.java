@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
@@ -24,31 +23,20 @@ record SrvQuery(InetSocketAddress server, String name) {
 
   /** The query for this record type as a command. */
   String digLine(int type) {
-    return "dig @%s -p %s %s %s"
+    return "dig @%s -p %s +short %s %s"
         .formatted(server.getAddress().getHostAddress(), server.getPort(), name, Type.string(type));
   }
 
-  /** The records of the answer and additional sections, in the format that dig prints. */
+  /** The answer as {@code dig +short} prints it, sorted. */
   List<String> answerLines(int type) {
-    Message answer = ask(type);
-    List<String> lines = new ArrayList<>();
-    for (int section : new int[] {Section.ANSWER, Section.ADDITIONAL}) {
-      for (Record record : answer.getSection(section)) {
-        if (record.getType() != Type.OPT) {
-          lines.add(line(record));
-        }
-      }
-    }
-    return lines;
+    return ask(type).getSection(Section.ANSWER).stream().map(SrvQuery::line).sorted().toList();
   }
 
   /** dnsjava omits the quotes that dig puts around the strings of a TXT record. */
   private static String line(Record record) {
-    if (record instanceof TXTRecord txt) {
-      String quoted = "\"" + String.join("\" \"", txt.getStrings()) + "\"";
-      return txt.toString().replace(txt.rdataToString(), quoted);
-    }
-    return record.toString();
+    return record instanceof TXTRecord txt
+        ? "\"" + String.join("\" \"", txt.getStrings()) + "\""
+        : record.rdataToString();
   }
 
   /** The ports of the instances in the response. A failed query throws. */
