@@ -88,6 +88,7 @@ public final class QueryProcessor {
   private final HostCache hosts = new HostCache();
   private final PacketSizes packetSizes = new PacketSizes();
   private final SubsetOffset subsetOffset;
+  private final RandomGenerator random;
   private final ResponseWriter writer;
   private final ForwardingWriter forwardingWriter;
   private final WireBuffer out = new WireBuffer(UDP_BYTES);
@@ -114,6 +115,7 @@ public final class QueryProcessor {
     this.updatable = !config.updates().keys().isEmpty();
     this.rateLimit = rateLimit;
     this.subsetOffset = new SubsetOffset(config.node().orElse(""));
+    this.random = random;
     this.writer = new ResponseWriter(random);
     this.forwardingWriter = new ForwardingWriter(edns);
   }
@@ -141,6 +143,7 @@ public final class QueryProcessor {
           : writeTruncated(query, nowSeconds);
     }
 
+    query.seed = random.nextLong();
     boolean valid = rcode == Rcode.NOERROR && query.hasQuestion();
     if (updatable && (query.isUpdate() || (valid && query.signed))) {
       return new Signed(query);
@@ -254,7 +257,14 @@ public final class QueryProcessor {
     var lookups = new HostCache.Lookups(hosts, nowEpochMillis);
     var question =
         new DnsQuestion(
-            query.name(), query.type, query.overTcp, source, lookups, loads, nowEpochMillis);
+            query.name(),
+            query.type,
+            query.overTcp,
+            source,
+            lookups,
+            loads,
+            query.seed,
+            nowEpochMillis);
     DnsResponse response = responder.respond(question, snapshot);
 
     CompletableFuture<Void> loaded = loads.takePending();

@@ -136,7 +136,7 @@ record PublishedZone(
   private DnsResponder.@Nullable Located locate(Name name) {
     var hosts = new HostCache.Lookups(new HostCache(), nowEpochMillis);
     var question =
-        new DnsQuestion(name, Type.ANY, true, QuerySource.HERE, hosts, loads, nowEpochMillis);
+        new DnsQuestion(name, Type.ANY, true, QuerySource.HERE, hosts, loads, 0, nowEpochMillis);
     return responder.locate(name, question, catalog);
   }
 }

@@ -79,6 +79,9 @@ public final class DnsQuery {
   /** How much of the subnet the response depends on, in bits (RFC 7871 section 7.2.1). */
   public int subnetScope;
 
+  /** Random, but kept while the query is deferred, so that it gets the alias that it waited for. */
+  public long seed;
+
   boolean keepAlive;
 
   /** Whether it has a TSIG record. */

@@ -12,6 +12,7 @@ import org.xbill.DNS.Name;
  * @param source the client, if responses depend on it
  * @param hosts what is known of host names outside our zones
  * @param loads asks the sources of the catalog for what the query needs
+ * @param seed decides the random choices among the records
  * @param nowEpochMillis the time of the query
  */
 public record DnsQuestion(
@@ -21,4 +22,5 @@ public record DnsQuestion(
     QuerySource source,
     HostCache.Lookups hosts,
     ServiceLoads loads,
+    long seed,
     long nowEpochMillis) {}

@@ -179,10 +179,13 @@ public final class DnsResponder {
       Name origin,
       CatalogSnapshot catalog) {
     int type = question.type();
-    RecordSet set = type == Type.ANY ? RecordSet.of(any(question, found)) : found.of(type);
+    RecordSet all = found.of(type);
+    RecordSet set =
+        type == Type.ANY ? RecordSet.of(any(question, found)) : all.withOneAlias(question.seed());
     List<Record> records = set.records();
     // ANY differs from transport to transport
-    CacheDependency dependency = type == Type.ANY ? null : found.dependency();
+    CacheDependency dependency =
+        type == Type.ANY || all.hasSeveralAliases() ? null : found.dependency();
     if (dependency != null && (type == Type.SRV || type == Type.PTR || type == Type.TXT)) {
       // These name SRV targets, and a target changes if another node takes its name.
       dependency = dependency.and(CacheDependency.ofNodes(catalog));
@@ -220,7 +223,7 @@ public final class DnsResponder {
   private List<Record> any(DnsQuestion question, NameRecords found) {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
-      List<Record> all = found.of(type).records();
+      List<Record> all = found.of(type).withOneAlias(question.seed()).records();
       List<Record> more = all.subList(0, Math.min(all.size(), settings.recordLimit()));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {
@@ -414,14 +417,14 @@ public final class DnsResponder {
     /** Adds the records of a name in our zones. Returns the next name if this one is an alias. */
     private @Nullable Name own(Name name, Located own, int type) {
       NameRecords found = own.records();
-      dependOn(found == null ? null : found.dependency());
+      RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
+      dependOn(found == null || set.hasSeveralAliases() ? null : found.dependency());
       freshness = freshness.and(own.freshness());
       if (own.isUnknown()) {
         rcode = Rcode.SERVFAIL;
         return null;
       }
-      RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
-      CNAMERecord alias = set.alias();
+      CNAMERecord alias = set.withOneAlias(question.seed()).alias();
       if (alias != null) {
         aliases.add(alias);
         return alias.getTarget();

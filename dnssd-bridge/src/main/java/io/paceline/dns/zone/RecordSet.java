@@ -1,6 +1,7 @@
 package io.paceline.dns.zone;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Record;
@@ -9,7 +10,8 @@ import org.xbill.DNS.Record;
  * The records of one name and type (RFC 2181 section 5: RRset), with what a response needs beside
  * them.
  *
- * @param records those of the requested type, or a CNAME in their place
+ * @param records those of the requested type, or in their place the CNAME records to choose one
+ *     from
  * @param weights how often each record comes first, relative to the others; empty if all are equal
  * @param additional the records that a client would query next, the most useful first
  */
@@ -28,7 +30,32 @@ public record RecordSet(List<Record> records, List<Integer> weights, List<Record
     return new RecordSet(records, List.of(), additional);
   }
 
-  /** Returns the CNAME record, or null if the name is not an alias. */
+  /** Returns whether each query draws its own alias, so that the response must not be cached. */
+  boolean hasSeveralAliases() {
+    return records.size() > 1 && alias() != null;
+  }
+
+  /** Keeps one of several aliases, drawn by weight. The same seed draws the same alias. */
+  RecordSet withOneAlias(long seed) {
+    if (!hasSeveralAliases()) {
+      return this;
+    }
+    // The name makes the draws along a chain of aliases independent.
+    var random = new SplittableRandom(seed + records.get(0).getName().hashCode());
+    int drawn = weights.isEmpty() ? random.nextInt(records.size()) : drawByWeight(random);
+    return of(List.of(records.get(drawn)));
+  }
+
+  private int drawByWeight(SplittableRandom random) {
+    long rest = random.nextLong(weights.stream().mapToLong(Integer::longValue).sum());
+    int index = 0;
+    while (rest >= weights.get(index)) {
+      rest -= weights.get(index++);
+    }
+    return index;
+  }
+
+  /** Returns the first CNAME record, or null if the name is not an alias. */
   @Nullable CNAMERecord alias() {
     return !records.isEmpty() && records.get(0) instanceof CNAMERecord alias ? alias : null;
   }

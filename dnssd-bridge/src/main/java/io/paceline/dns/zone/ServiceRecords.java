@@ -55,7 +55,7 @@ public final class ServiceRecords implements NameRecords {
   public RecordSet of(int type) {
     return switch (type) {
       case Type.A, Type.AAAA -> addressesOrAlias(type);
-      case Type.CNAME -> RecordSet.of(alias());
+      case Type.CNAME -> aliases();
       case Type.SRV -> srvRecords();
       case Type.TXT -> txtRecords();
       default -> RecordSet.EMPTY;
@@ -64,7 +64,7 @@ public final class ServiceRecords implements NameRecords {
 
   @Override
   public List<Integer> types() {
-    boolean alias = !alias().isEmpty();
+    boolean alias = !aliases().records().isEmpty();
     return alias
         ? List.of(Type.CNAME, Type.SRV, Type.TXT)
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
@@ -84,7 +84,7 @@ public final class ServiceRecords implements NameRecords {
     }
     List<Record> records = sums.keySet().stream().map(ip -> ip.record(lookup.name(), ttl)).toList();
     return sums.isEmpty()
-        ? RecordSet.of(alias())
+        ? aliases()
         : new RecordSet(records, List.copyOf(sums.values()), List.of());
   }
 
@@ -111,21 +111,26 @@ public final class ServiceRecords implements NameRecords {
   }
 
   /**
-   * Returns the alias for a host name that is registered in place of an address. An alias must be
-   * alone at its name (RFC 1034 section 3.6.2), so one instance with an address suppresses it, and
-   * there is one at most.
+   * Returns an alias for each host name that is registered in place of an address. An alias must be
+   * alone at its name (RFC 1034 section 3.6.2), so one instance with an address suppresses them.
    */
-  private List<Record> alias() {
-    Name target = null;
-    for (ServiceEntry entry : entries) {
-      if (IpAddress.parse(entry.address()) != null) {
-        return List.of();
+  private RecordSet aliases() {
+    Map<Name, Integer> sums = new LinkedHashMap<>();
+    for (int i = 0; i < entries.size(); i++) {
+      String address = entries.get(i).address();
+      if (IpAddress.parse(address) != null) {
+        return RecordSet.EMPTY;
       }
-      target = target == null ? AddressRecords.hostName(entry.address()) : target;
+      Name host = AddressRecords.hostName(address);
+      if (host != null) {
+        sums.merge(host, weights.get(i), ServiceRecords::sum);
+      }
     }
-    return target == null
-        ? List.of()
-        : List.of(new CNAMERecord(lookup.name(), DClass.IN, ttl, target));
+    List<Record> records =
+        sums.keySet().stream()
+            .<Record>map(host -> new CNAMERecord(lookup.name(), DClass.IN, ttl, host))
+            .toList();
+    return new RecordSet(records, List.copyOf(sums.values()), List.of());
   }
 
   private RecordSet srvRecords() {

@@ -276,6 +276,7 @@ class ResponseCacheTest {
             QuerySource.HERE,
             new HostCache.Lookups(new HostCache(), 0),
             new ServiceLoads(catalog.front()),
+            0,
             0);
     var responder = new DnsResponder(DnsConfig.builder().build());
     DnsResponse response = responder.respond(question, catalog.snapshot());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
@@ -17,11 +18,15 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -93,6 +98,48 @@ class ServiceAtHostNameTest {
     assertThat(records(response, Section.ANSWER))
         .containsExactly(
             "direct.service.consul. CNAME db.node.example.", "db.node.example. A 192.0.2.1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"db, A", "db, AAAA", "db, CNAME", "db, ANY", "outer, A"})
+  void instances_share_the_lookups_by_weight(String service, String type) {
+    register("outer", "db.service.consul");
+    for (int weight : new int[] {0, 1, 3}) {
+      catalog.node("w" + weight, "10.0.1." + weight, Map.of());
+      catalog.instance(db("w" + weight + ".node.consul").weights(Weights.of(weight, weight)));
+    }
+    var seeded = new WireExchange(DnsConfig.builder().build(), catalog.front());
+    byte[] query = WireExchange.query(service + ".service.consul", Type.value(type));
+
+    List<String> targets = new ArrayList<>();
+    for (int i = 0; i < 400; i++) {
+      seeded.udp(query).getSection(Section.ANSWER).stream()
+          .filter(each -> each.getName().toString().equals("db.service.consul."))
+          .forEach(alias -> targets.add(alias.rdataToString()));
+    }
+
+    assertThat(targets).hasSize(400).containsOnly("w1.node.consul.", "w3.node.consul.");
+    assertThat(Collections.frequency(targets, "w3.node.consul.")).isBetween(260, 340);
+  }
+
+  @Test
+  void query_keeps_its_alias_while_it_waits_for_the_resolver() throws IOException {
+    for (int i = 1; i <= 50; i++) {
+      external.node("db" + i, "192.0.2." + i, Map.of());
+      catalog.instance(db("db" + i + ".node.example"));
+    }
+
+    Message response =
+        new RemoteServer(server.address()).udp(WireExchange.query("db.service.consul", Type.A));
+
+    assertThat(response.getSection(Section.ANSWER))
+        .extracting(Record::getType)
+        .containsExactly(Type.CNAME, Type.A);
+    assertThat(resolver.statistics().udpQueries()).isEqualTo(1);
+  }
+
+  private static ServiceInstance.Builder db(String host) {
+    return ServiceInstance.builder("db").node("n1").id(host).address(host).port(5_432);
   }
 
   @Test
