@@ -36,11 +36,17 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
   private static final String VIRTUAL = "RFC 8499: there is no such name";
   private static final String OWNER = "RFC 4343 section 4.1: an owner name is as the question's";
   private static final String HOST_NAME = "RFC 1123 section 2.1: a target is a host name";
+  private static final String BROWSING = "RFC 6763 sections 4 and 9: PTR lists instances and types";
   private static final String RECORD_TYPE = "RFC 1034 section 4.3.2: answers match the QTYPE";
 
   private static ConsulDifference is(String query, String field, String reason, Object value) {
     return new ConsulDifference(
         query, field, reason, actual -> assertThat(actual).as(reason).isEqualTo(value));
+  }
+
+  private static ConsulDifference has(String query, String field, String reason, String text) {
+    return new ConsulDifference(
+        query, field, reason, records -> assertThat(records).asString().as(reason).contains(text));
   }
 
   /** The SOA of a name that exists is given at that name. */
@@ -86,7 +92,12 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
         noData("web.service.consul HTTPS", PART),
         noData("web.service.consul DNSKEY edns=1232", PART),
         noData("six.service.consul A", PART),
-        noData("_web._tcp.service.consul PTR", PART),
+        has("_web._tcp.service.consul PTR", "answer", BROWSING, "._web._tcp.service.consul."),
+        has("_web._tcp.service.consul PTR", "additional", BROWSING, " SRV "),
+        is("_web._tcp.service.consul PTR", "authority", BROWSING, List.of()),
+        is("_services._dns-sd._udp.consul PTR", "rcode", BROWSING, "NOERROR"),
+        has("_services._dns-sd._udp.consul PTR", "answer", BROWSING, " PTR _web._tcp.consul."),
+        is("_services._dns-sd._udp.consul PTR", "authority", BROWSING, List.of()),
         noData("_web._tcp.consul A", PART),
         noData("service.consul A", PART),
         noData("node.consul A", PART),

@@ -72,7 +72,7 @@ public abstract class DnsConfig {
   /** Returns the additional domains that get the same responses as the {@link #domain}. */
   public abstract List<String> alternativeDomains();
 
-  /** Returns the zones for DNS service discovery (RFC 6763). */
+  /** Returns the zones that are dedicated to DNS service discovery (RFC 6763). */
   public List<String> browsingDomains() {
     return configuredBrowsingDomains().orElseGet(() -> List.of(zone("dnssd." + domain())));
   }
@@ -199,8 +199,9 @@ public abstract class DnsConfig {
     public abstract Builder alternativeDomains(List<String> value);
 
     /**
-     * Sets the zones for DNS service discovery. Default: {@code dnssd} below the domain, so that
-     * one forwarding rule covers both.
+     * Sets the zones that are dedicated to DNS service discovery. Clients can also browse Consul's
+     * names, such as {@code service.consul}. Default: {@code dnssd} below the domain, so that one
+     * forwarding rule covers both.
      */
     public Builder browsingDomains(List<String> value) {
       return configuredBrowsingDomains(value);

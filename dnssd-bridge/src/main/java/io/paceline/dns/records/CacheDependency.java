@@ -39,18 +39,11 @@ public interface CacheDependency {
     return now -> token.refersTo(now.service(service));
   }
 
-  static CacheDependency of(ServiceView view, long validUntilEpochMillis) {
-    return of(of(view), validUntilEpochMillis);
-  }
-
   /** Returns a dependency on a service in all datacenters, any of which may have no instance. */
-  static CacheDependency ofService(
-      CatalogSnapshot snapshot, String service, long validUntilEpochMillis) {
+  static CacheDependency ofService(CatalogSnapshot snapshot, String service) {
     CacheDependency here = of(snapshot.service(service));
     Object remotes = ChangeToken.ofRemotes(snapshot, service);
-    return of(
-        now -> here.isIn(now) && ChangeToken.ofRemotes(now, service).equals(remotes),
-        validUntilEpochMillis);
+    return now -> here.isIn(now) && ChangeToken.ofRemotes(now, service).equals(remotes);
   }
 
   /** Returns a dependency on time only. */
@@ -58,7 +51,8 @@ public interface CacheDependency {
     return of(catalog -> true, epochMillis);
   }
 
-  private static CacheDependency of(CacheDependency catalog, long validUntilEpochMillis) {
+  /** Returns a dependency on the same catalog data that expires at the given time. */
+  static CacheDependency of(CacheDependency catalog, long validUntilEpochMillis) {
     return new CacheDependency() {
       @Override
       public boolean isIn(CatalogSnapshot snapshot) {

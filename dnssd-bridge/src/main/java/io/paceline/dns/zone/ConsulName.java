@@ -16,7 +16,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   enum Kind {
     /** {@code [TAG.]NAME.service} or {@code _NAME._TAG.service}. */
     SERVICE,
-    /** {@code _NAME._TAG} directly below the domain, which has SRV records only. */
+    /** {@code _NAME._TAG} directly below the domain, which has no addresses. */
     SERVICE_IMPLIED,
     /** {@code NAME.query} or {@code _NAME._tcp.query}: a prepared query. */
     QUERY,

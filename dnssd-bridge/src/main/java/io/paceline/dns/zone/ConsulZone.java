@@ -19,13 +19,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The zone with Consul's names: services, tags, nodes and addresses. What differs from Consul, and
- * which standard requires it, is listed in the tests' {@code ConsulDifference}. Immutable.
+ * The zone with Consul's names: services, tags, nodes and addresses. Each domain that has SRV
+ * records for service types can also be browsed (RFC 6763). What differs from Consul, and which
+ * standard requires it, is listed in the tests' {@code ConsulDifference}. Immutable.
  */
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
@@ -38,6 +41,7 @@ final class ConsulZone implements Zone {
   private final TtlConfig ttls;
   private final ResponseConfig settings;
   private final SelectionPolicy policy;
+  private final BrowsingNames browsing;
 
   ConsulZone(Name origin, DnsConfig config, HostNames hosts) {
     this.origin = origin;
@@ -48,6 +52,7 @@ final class ConsulZone implements Zone {
     this.policy =
         SelectedInstances.narrowed(
             config.selection().toBuilder().suspectsEjected(false).build(), settings);
+    this.browsing = new BrowsingNames(hosts, ttls, policy);
   }
 
   @Override
@@ -85,26 +90,32 @@ final class ConsulZone implements Zone {
     if (labels.isEmpty()) {
       return NameRecords.NONE;
     }
+    if (BrowsingNames.endsInTransport(labels)) {
+      return browsable(name, lookup);
+    }
     if (name.isUnderscored()) {
       return underscored(name, lookup);
     }
     int last = labels.size() - 1;
     String tag = String.join(".", labels.subList(0, last));
-    NameRecords found = tagged(name, lookup, labels.get(last), tag);
-    boolean aboveUnderscored = last == 0 && Names.equal(labels.get(0), ANY_TRANSPORT);
-    return found == null && aboveUnderscored ? NameRecords.NONE : found;
+    return tagged(name, lookup, labels.get(last), tag);
   }
 
-  /**
-   * {@code _web._tcp.consul}: has only SRV and TXT records, and exists for every type (RFC 2308).
-   */
+  /** {@code _web._tcp.consul}: has no addresses, but exists for every type (RFC 2308). */
   private @Nullable NameRecords impliedService(ConsulName name, Lookup lookup) {
-    if (name.isUnderscored()) {
-      NameRecords found = underscored(name, lookup);
-      return found == null ? null : new WithoutAddresses(found);
+    boolean valid = name.isUnderscored() || BrowsingNames.endsInTransport(name.labels());
+    NameRecords found = valid ? service(name, lookup) : null;
+    return found == null ? null : new WithoutAddresses(found);
+  }
+
+  /** A name of DNS-SD. Only a service type, such as {@code _web._tcp}, is also one of Consul's. */
+  private @Nullable NameRecords browsable(ConsulName name, Lookup lookup) {
+    var domain = new ServiceDomain(name, lookup);
+    if (!BrowsingNames.isServiceType(name.labels())) {
+      return browsing.find(domain, lookup);
     }
-    boolean above = name.labels().size() == 1 && Names.equal(name.labels().get(0), "_tcp");
-    return above ? NameRecords.NONE : null;
+    NameRecords found = underscored(name, lookup);
+    return found == null ? null : new WithPointers(found, () -> browsing.find(domain, lookup));
   }
 
   private @Nullable NameRecords preparedQuery(ConsulName name, Lookup lookup) {
@@ -120,24 +131,31 @@ final class ConsulZone implements Zone {
     return lookup
         .forwarded()
         .preparedQuery(datacenter, query)
-        .map(result -> forwardedRecords(lookup, result.entries(), result.ttl()))
+        .map(result -> records(lookup, forwarded(lookup, result.entries()), result.ttl()))
         .orElse(null);
   }
 
-  /**
-   * Returns the records of a forwarded lookup. They are not cached, because no snapshot shows when
-   * they change.
-   */
-  private @Nullable ServiceRecords forwardedRecords(
-      Lookup lookup, List<ServiceEntry> entries, Optional<Duration> ownTtl) {
-    SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
-    SelectedInstances selected = SelectedInstances.of(entries, policy, context);
+  /** The result of a forwarded lookup is not cached, because no snapshot shows when it changes. */
+  private static Candidates forwarded(Lookup lookup, List<ServiceEntry> entries) {
+    return new Candidates(entries, withoutRoundTrips(lookup), 0, null);
+  }
+
+  private static SelectionContext withoutRoundTrips(Lookup lookup) {
+    return lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
+  }
+
+  private @Nullable ServiceRecords records(
+      Lookup lookup, Candidates candidates, Optional<Duration> ownTtl) {
+    List<ServiceEntry> entries = candidates.entries();
+    SelectedInstances selected = SelectedInstances.of(entries, policy, candidates.context());
     if (selected.isEmpty()) {
       return null;
     }
     Duration ttl = ownTtl.orElse(ttls.service(entries.get(0).instance().service()));
     long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
-    return new ServiceRecords(lookup, selected, LOCAL_PRIORITY, hosts, settings, seconds, null);
+    int priority = LOCAL_PRIORITY + candidates.distance();
+    return new ServiceRecords(
+        lookup, selected, priority, hosts, settings, seconds, candidates.dependencyOf(selected));
   }
 
   /** RFC 2782: {@code _tcp} takes all instances, {@code _udp} those by UDP, others are tags. */
@@ -169,9 +187,27 @@ final class ConsulZone implements Zone {
 
   private @Nullable ServiceRecords select(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
+    ServiceRecords found =
+        records(lookup, candidates(name, lookup, service, wanted), Optional.empty());
+    if (found == null) {
+      dependOnFailover(name, lookup, service);
+    }
+    return found;
+  }
+
+  /** A name that can fail over is absent only if it is absent in every datacenter. */
+  private static void dependOnFailover(ConsulName name, Lookup lookup, String service) {
+    if (name.datacenter().isEmpty()) {
+      lookup.read().add(lookup.catalog().freshness(service));
+    }
+  }
+
+  /** The wanted instances in the datacenter that the name has, or that it fails over to. */
+  private Candidates candidates(
+      ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
     if (hosts.isForeign(name, lookup) && lookup.forwarded().isFederated(name.datacenter())) {
       List<ServiceEntry> all = lookup.forwarded().service(name.datacenter(), service);
-      return forwardedRecords(lookup, all.stream().filter(wanted).toList(), Optional.empty());
+      return forwarded(lookup, all.stream().filter(wanted).toList());
     }
     CatalogSnapshot catalog = lookup.catalog();
     RemoteDatacenter remote = hosts.linked(name, lookup);
@@ -184,31 +220,19 @@ final class ConsulZone implements Zone {
               .service(service)
               .select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
     }
-    boolean failsOver = name.datacenter().isEmpty();
-    if (failsOver) {
+    if (name.datacenter().isEmpty()) {
       lookup.loads().start(service, !Failover.staysLocal(entries));
       Predicate<ServiceEntry> usable = wanted.and(ServiceFilter.atLeast(policy.worstHealth()));
       remote = Failover.target(entries, catalog.failoverOrder(service), service, usable);
     }
-    SelectionContext context = lookup.context();
-    int priority = LOCAL_PRIORITY;
-    if (remote != null) {
-      ServiceView imported = remote.catalog().service(service);
-      lookup.read().add(imported.freshness());
-      entries = imported.select(wanted);
-      context = context.toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
-      priority += 1 + catalog.remotes().indexOf(remote);
+    var dependency = CacheDependency.ofService(catalog, service);
+    if (remote == null) {
+      return new Candidates(entries, lookup.context(), 0, dependency);
     }
-    SelectedInstances selected = SelectedInstances.of(entries, policy, context);
-    if (selected.isEmpty()) {
-      if (failsOver) {
-        lookup.read().add(catalog.freshness(service));
-      }
-      return null;
-    }
-    long ttl = ttls.service(service).toSeconds();
-    var dependency = CacheDependency.ofService(catalog, service, selected.validUntilEpochMillis());
-    return new ServiceRecords(lookup, selected, priority, hosts, settings, ttl, dependency);
+    ServiceView imported = remote.catalog().service(service);
+    lookup.read().add(imported.freshness());
+    int distance = 1 + catalog.remotes().indexOf(remote);
+    return new Candidates(imported.select(wanted), withoutRoundTrips(lookup), distance, dependency);
   }
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
@@ -226,16 +250,79 @@ final class ConsulZone implements Zone {
         .anyMatch(each -> Names.lowerCase(each).endsWith(suffix));
   }
 
-  /** The SRV and TXT records of a name, without its other records. */
-  private record WithoutAddresses(NameRecords all) implements NameRecords {
+  /** A domain such as {@code service.dc1.consul}, with the instances of its SRV records. */
+  private final class ServiceDomain implements BrowsingNames.Domain {
+    private final ConsulName queried;
+    private final Lookup lookup;
+
+    ServiceDomain(ConsulName queried, Lookup lookup) {
+      this.queried = queried;
+      this.lookup = lookup;
+    }
+
+    @Override
+    public Name name() {
+      return new Name(lookup.name(), queried.labels().size());
+    }
+
+    @Override
+    public Candidates instances(String service) {
+      Candidates found = candidates(queried, lookup, service, entry -> true);
+      if (found.entries().stream().noneMatch(ServiceFilter.atLeast(policy.worstHealth()))) {
+        dependOnFailover(queried, lookup, service);
+      }
+      return found;
+    }
+
+    @Override
+    public Stream<ServiceEntry> allInstances() {
+      RemoteDatacenter remote = hosts.linked(queried, lookup);
+      if (remote == null) {
+        lookup.dependOnLists();
+        return entries(lookup.catalog()).filter(e -> hosts.isIn(e.node(), queried.datacenter()));
+      }
+      lookup.loads().startAllLinked();
+      lookup.read().add(remote.catalog().freshness());
+      return entries(remote.catalog());
+    }
+
+    private static Stream<ServiceEntry> entries(CatalogSnapshot catalog) {
+      return catalog.services().stream().flatMap(view -> view.entries().stream());
+    }
+  }
+
+  /** Consul's records of a service type, and the PTR records that list the same instances. */
+  private record WithPointers(NameRecords service, Supplier<@Nullable NameRecords> pointers)
+      implements NameRecords {
     @Override
     public RecordSet of(int type) {
-      return type == Type.SRV || type == Type.TXT ? all.of(type) : RecordSet.EMPTY;
+      NameRecords records = type == Type.PTR ? pointers.get() : service;
+      return records == null ? RecordSet.EMPTY : records.of(type);
     }
 
     @Override
     public List<Integer> types() {
-      return List.of(Type.SRV, Type.TXT);
+      return Stream.concat(service.types().stream(), Stream.of(Type.PTR)).toList();
+    }
+
+    @Override
+    public @Nullable CacheDependency dependency() {
+      return service.dependency();
+    }
+  }
+
+  /** The records of a name, without its addresses or its alias. */
+  private record WithoutAddresses(NameRecords all) implements NameRecords {
+    private static final List<Integer> TYPES = List.of(Type.SRV, Type.TXT, Type.PTR);
+
+    @Override
+    public RecordSet of(int type) {
+      return TYPES.contains(type) ? all.of(type) : RecordSet.EMPTY;
+    }
+
+    @Override
+    public List<Integer> types() {
+      return TYPES;
     }
 
     @Override

@@ -69,6 +69,27 @@ class DatacenterFailoverTest {
   }
 
   @Test
+  void browsing_lists_the_instances_of_the_datacenter_that_srv_uses() {
+    world.put("dc1", web(PASSING)).put("dc2", web(PASSING));
+    assertThat(browse("service")).containsExactly("0 1 80 n.node.dc1.consul.");
+    assertThat(browse("service.dc2")).containsExactly("0 1 80 n.node.dc2.consul.");
+
+    world.remove("dc1", "web");
+    assertThat(browse("service")).containsExactly("0 1 80 n.node.dc2.consul.");
+    assertThat(browse("service.dc1")).isEmpty();
+    assertThat(data(resolve("_services._dns-sd._udp.service.dc1", Type.PTR))).isEmpty();
+    assertThat(data(resolve("_services._dns-sd._udp.service.dc2", Type.PTR)))
+        .containsExactly("_web._tcp.service.dc2.consul.");
+  }
+
+  /** Lists the instances of the web service, and returns the SRV record of each. */
+  private List<String> browse(String domain) {
+    return data(resolve("_web._tcp." + domain, Type.PTR)).stream()
+        .flatMap(instance -> srv(instance.replace(".consul.", "")).stream())
+        .toList();
+  }
+
+  @Test
   void name_with_a_datacenter_never_fails_over() {
     world.put("dc2", web(CRITICAL)).put("dc3", web(PASSING));
 
@@ -83,7 +104,8 @@ class DatacenterFailoverTest {
     world
         .put("dc1", ServiceInstance.builder("db").port(0))
         .freshness(Cause.UNAVAILABLE.unknown("starting"));
-    List<String> names = List.of("web.service", "web.service.dc2", "n.node.dc2");
+    List<String> names =
+        List.of("web.service", "web.service.dc2", "n.node.dc2", "a._web._tcp.service");
     assertThat(names).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.SERVFAIL);
     assertThat(data(resolve("db.service", Type.A))).containsExactly("10.0.0.1");
     assertThat(resolve("web.service.dc1", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);

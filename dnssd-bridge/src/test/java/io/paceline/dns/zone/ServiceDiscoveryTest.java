@@ -75,6 +75,30 @@ class ServiceDiscoveryTest {
         .containsExactly("_dns._udp.other.example.", "_web._tcp.other.example.");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"service.consul.", "service.dc1.consul.", "Service.DC1.dc.Consul.", "consul."})
+  void each_domain_with_srv_records_can_be_browsed(String domain) {
+    catalog.instance(web("a").tags("v2").attributes(Map.of("path", "/")));
+    String type = "_web._tcp." + domain;
+    String instance = "a@n1." + type;
+
+    assertThat(targets("b._dns-sd._udp." + domain)).containsExactly(domain);
+    assertThat(targets("_services._dns-sd._udp." + domain)).containsExactly(type);
+    assertThat(targets(type)).containsExactly(instance);
+    assertThat(only(resolve(instance, Type.SRV)).rdataToString())
+        .isEqualToIgnoringCase("0 1 8080 n1.node.dc1.consul.");
+    assertThat(only(resolve(instance, Type.TXT)).rdataToString()).isEqualTo("path=/");
+    // A resolver that minimizes query names stops at an NXDOMAIN (RFC 9156).
+    assertThat(List.of("_udp.", "_dns-sd._udp.", "_tcp.", "_sub._web._tcp."))
+        .allMatch(name -> resolve(name + domain, Type.A).getRcode() == Rcode.NOERROR);
+    assertThat(resolve("b@n1." + type, Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+
+    catalog.instance(web("b"));
+    assertThat(targets(type)).containsExactly(instance, "b@n1." + type);
+    assertThat(targets("_v2._sub." + type)).containsExactly(instance);
+  }
+
   @Test
   void browsing_gives_the_instances_with_additional_records() {
     catalog.instance(web("a").attributes(Map.of("path", "/"))).instance(web("b"));

@@ -1,0 +1,343 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.SelectionPolicy;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.records.CacheDependency;
+import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.ServiceType;
+import io.paceline.dns.records.SrvRecords;
+import io.paceline.dns.records.TxtRecords;
+import io.paceline.dns.records.UpdateMeta;
+import io.paceline.dns.zone.Zone.Lookup;
+import io.paceline.validation.Names;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/**
+ * The names of DNS service discovery (RFC 6763) below a domain: service types, instances, subtypes
+ * and domain enumeration. Immutable.
+ */
+final class BrowsingNames {
+  private static final String DNS_SD = "_dns-sd";
+  private static final String SUBTYPE = "_sub";
+
+  private final HostNames hosts;
+  private final TtlConfig ttls;
+  private final SelectionPolicy policy;
+
+  BrowsingNames(HostNames hosts, TtlConfig ttls, SelectionPolicy policy) {
+    this.hosts = hosts;
+    this.ttls = ttls;
+    this.policy = policy;
+  }
+
+  /** The domain that one lookup browses. It tells the lookup the freshness of what it reads. */
+  interface Domain {
+    /** The domain's name, in the letter case of the query. */
+    Name name();
+
+    Candidates instances(String service);
+
+    Stream<ServiceEntry> allInstances();
+  }
+
+  /** Returns whether the last label is {@code _tcp} or {@code _udp}, as in all of these names. */
+  static boolean endsInTransport(List<String> labels) {
+    String last = labels.get(labels.size() - 1);
+    return Names.equal(last, "_tcp") || Names.equal(last, "_udp");
+  }
+
+  /** Returns whether the labels are a service type, such as {@code _web._tcp}. */
+  static boolean isServiceType(List<String> labels) {
+    return labels.size() == 2
+        && !isMeta(labels)
+        && ServiceType.parse(labels.get(0), labels.get(1)) != null;
+  }
+
+  private static boolean isMeta(List<String> labels) {
+    int size = labels.size();
+    return Names.equal(labels.get(size - 2), DNS_SD) && Names.equal(labels.get(size - 1), "_udp");
+  }
+
+  /** The records of a name that {@link #endsInTransport}; null if there is no such name. */
+  @Nullable NameRecords find(Domain domain, Lookup lookup) {
+    List<String> labels = Labels.before(lookup.name(), domain.name());
+    int size = labels.size();
+    if (size == 1) {
+      return NameRecords.NONE;
+    }
+    if (isMeta(labels)) {
+      return size > 3 ? null : meta(size == 2 ? "" : labels.get(0), domain, lookup);
+    }
+    ServiceType type = ServiceType.parse(labels.get(size - 2), labels.get(size - 1));
+    return type == null ? null : service(labels, type, domain, lookup);
+  }
+
+  /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to use (section 11). */
+  private @Nullable NameRecords meta(String label, Domain domain, Lookup lookup) {
+    return switch (Names.lowerCase(label)) {
+      case "" -> NameRecords.NONE;
+      case "_services" -> types(domain, lookup);
+      case "b", "db", "r", "dr", "lb" ->
+          new PointerRecords(List.of(pointer(lookup.name(), 0, domain.name())), null);
+      default -> null;
+    };
+  }
+
+  private @Nullable NameRecords types(Domain domain, Lookup lookup) {
+    List<ServiceType> types =
+        domain
+            .allInstances()
+            .filter(entry -> isListed(entry, entry.instance().transport()))
+            .map(entry -> new ServiceType(entry.instance().service(), entry.instance().transport()))
+            .distinct()
+            .toList();
+    Map<Name, Record> pointers = new LinkedHashMap<>(); // names ignore case
+    for (ServiceType type : types) {
+      Name name = type.in(domain.name());
+      if (name != null) {
+        pointers.putIfAbsent(
+            name, pointer(lookup.name(), ttls.service(type.service()).toSeconds(), name));
+      }
+    }
+    return pointers.isEmpty() && !lookup.read().freshness().isCurrent()
+        ? null
+        : new PointerRecords(List.copyOf(pointers.values()), CacheDependency.of(lookup.catalog()));
+  }
+
+  private boolean isListed(ServiceEntry entry, Transport transport) {
+    return entry.instance().transport() == transport
+        && !UpdateMeta.isLoneHost(entry.instance())
+        && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
+  }
+
+  private @Nullable NameRecords service(
+      List<String> labels, ServiceType type, Domain domain, Lookup lookup) {
+    return switch (labels.size()) {
+      case 2 -> pointers(type, domain, lookup, entry -> true);
+      case 3 -> instance(labels.get(0), type, domain, lookup);
+      case 4 ->
+          Names.equal(labels.get(1), SUBTYPE)
+              ? pointers(type, domain, lookup, entry -> hasSubtype(entry, labels.get(0)))
+              : null;
+      default -> null;
+    };
+  }
+
+  /** Lists only the selected instances. The others resolve by name only. */
+  private @Nullable NameRecords pointers(
+      ServiceType type, Domain domain, Lookup lookup, Predicate<ServiceEntry> wanted) {
+    Candidates candidates = domain.instances(type.service());
+    List<ServiceEntry> all =
+        candidates.entries().stream()
+            .filter(e -> e.instance().transport() == type.transport() && wanted.test(e))
+            .toList();
+    SelectedInstances selected = SelectedInstances.of(all, policy, candidates.context());
+    if (selected.isEmpty()) {
+      boolean above = all.stream().anyMatch(e -> isListed(e, type.transport()));
+      return lookup.withoutRecords(above);
+    }
+    Map<ServiceEntry, InstanceRecords> named = instances(type, domain, lookup);
+    List<InstanceRecords> instances = new ArrayList<>();
+    List<Record> pointers = new ArrayList<>();
+    List<Integer> weights = new ArrayList<>();
+    for (int i = 0; i < selected.entries().size(); i++) {
+      InstanceRecords instance = named.get(selected.entries().get(i));
+      if (instance != null) {
+        instances.add(instance);
+        pointers.add(pointer(lookup.name(), instance.ttl(), instance.owner()));
+        weights.add(selected.weights().get(i));
+      }
+    }
+    CacheDependency dependency = candidates.dependencyOf(selected);
+    if (dependency != null && all.stream().anyMatch(BrowsingNames::hasSentHost)) {
+      dependency = dependency.and(CacheDependency.of(lookup.catalog()));
+    }
+    return pointers.isEmpty()
+        ? null
+        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
+  }
+
+  /** The instances in good enough health, by their names, in the order of the view. */
+  private Map<ServiceEntry, InstanceRecords> instances(
+      ServiceType type, Domain domain, Lookup lookup) {
+    Name parent = type.in(domain.name());
+    Candidates candidates = domain.instances(type.service());
+    List<ServiceEntry> all = candidates.entries();
+    // Derived from all instances, because a name must not depend on health.
+    List<String> names = InstanceName.of(all);
+    long ttl = ttls.service(type.service()).toSeconds();
+    Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      ServiceEntry entry = all.get(i);
+      Name name = Labels.prepend(names.get(i), parent);
+      if (name != null && isListed(entry, type.transport())) {
+        instances.put(
+            entry,
+            new InstanceRecords(
+                name, lookup, entry, ttl, hosts, dependency(entry, candidates, lookup)));
+      }
+    }
+    return instances;
+  }
+
+  /** An instance of any service may dispute the name of a host. */
+  private static @Nullable CacheDependency dependency(
+      ServiceEntry entry, Candidates candidates, Lookup lookup) {
+    return hasSentHost(entry) ? CacheDependency.of(lookup.catalog()) : candidates.dependency();
+  }
+
+  private static boolean hasSentHost(ServiceEntry entry) {
+    return UpdateMeta.host(entry.instance()) != null;
+  }
+
+  /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
+  private static List<Record> additional(List<InstanceRecords> instances) {
+    Set<Record> records = new LinkedHashSet<>();
+    instances.forEach(i -> records.addAll(i.srv()));
+    instances.forEach(i -> records.add(i.txt()));
+    instances.forEach(i -> records.addAll(i.addresses()));
+    return List.copyOf(records);
+  }
+
+  private @Nullable NameRecords instance(
+      String label, ServiceType type, Domain domain, Lookup lookup) {
+    Map<ServiceEntry, InstanceRecords> instances = instances(type, domain, lookup);
+    for (InstanceRecords instance : instances.values()) {
+      if (instance.owner().equals(lookup.name())) {
+        return instance.ownedBy(lookup.name());
+      }
+    }
+    boolean aboveSubtypes =
+        Names.equal(label, SUBTYPE)
+            && instances.keySet().stream().anyMatch(e -> !e.instance().tags().isEmpty());
+    return aboveSubtypes ? NameRecords.NONE : null;
+  }
+
+  /** Section 7.1: each tag is a subtype, with or without an underscore before it. */
+  private static boolean hasSubtype(ServiceEntry entry, String label) {
+    String tag = label.startsWith("_") ? label.substring(1) : label;
+    return entry.instance().tags().stream()
+        .anyMatch(each -> Names.equal(each, tag) || Names.equal(each, label));
+  }
+
+  private static Record pointer(Name owner, long ttl, Name target) {
+    return new PTRRecord(owner, DClass.IN, ttl, target);
+  }
+
+  /**
+   * The records of a service instance name: where it listens and its attributes (RFC 6763 sections
+   * 5 and 6).
+   *
+   * @param owner the instance name
+   * @param lookup its target is named in this domain
+   * @param entry the instance
+   * @param ttl in seconds; records of a DNS update have their own
+   * @param hosts names the target
+   * @param dependency the service's view
+   */
+  private record InstanceRecords(
+      Name owner,
+      Lookup lookup,
+      ServiceEntry entry,
+      long ttl,
+      HostNames hosts,
+      @Nullable CacheDependency dependency)
+      implements NameRecords {
+
+    @Override
+    public RecordSet of(int type) {
+      return switch (type) {
+        case Type.SRV -> RecordSet.of(srv(), addresses());
+        case Type.TXT -> RecordSet.of(List.of(txt()));
+        default -> RecordSet.EMPTY;
+      };
+    }
+
+    @Override
+    public List<Integer> types() {
+      return List.of(Type.SRV, Type.TXT);
+    }
+
+    /** Returns a copy whose owner has the letter case of the question. */
+    InstanceRecords ownedBy(Name queryName) {
+      return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
+    }
+
+    /** Returns the SRV record, or an empty list if no legal name leads to the instance. */
+    List<Record> srv() {
+      Name target = target();
+      if (target == null) {
+        return List.of();
+      }
+      SRVRecord sent = sent();
+      return List.of(
+          sent == null
+              ? SrvRecords.of(owner, ttl, entry, target)
+              : new SRVRecord(
+                  owner,
+                  DClass.IN,
+                  sent.getTTL(),
+                  sent.getPriority(),
+                  sent.getWeight(),
+                  sent.getPort(),
+                  target));
+    }
+
+    Record txt() {
+      ServiceInstance instance = entry.instance();
+      return TxtRecords.of(
+          owner, sent() == null ? ttl : UpdateMeta.ttl(instance, Type.TXT), instance.attributes());
+    }
+
+    List<Record> addresses() {
+      Name target = target();
+      if (target == null) {
+        return List.of();
+      }
+      List<Record> sent = hasSentHost(entry) ? sentAddresses(target) : List.of();
+      return sent.isEmpty() ? hosts.addresses(target, entry) : sent;
+    }
+
+    /** The SRV record of a DNS update, unless the port was changed by other means. */
+    private @Nullable SRVRecord sent() {
+      SRVRecord sent = UpdateMeta.srv(owner, entry.instance());
+      return sent != null && sent.getPort() == entry.instance().port() ? sent : null;
+    }
+
+    private List<Record> sentAddresses(Name host) {
+      SentHostRecords found = SentHostRecords.find(host, lookup.index());
+      return found == null ? List.of() : found.addresses();
+    }
+
+    /** A target whose addresses came with the update is used only while it resolves to them. */
+    private boolean leadsToInstance(Name target) {
+      List<Record> own = UpdateMeta.addresses(target, entry.instance());
+      return own.isEmpty() ? !hasSentHost(entry) : own.equals(sentAddresses(target));
+    }
+
+    private @Nullable Name target() {
+      SRVRecord sent = sent();
+      return sent != null && leadsToInstance(sent.getTarget())
+          ? sent.getTarget()
+          : hosts.target(entry, lookup);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.dns.records.CacheDependency;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The instances of a service that a name refers to, before health and policy select among them.
+ *
+ * @param entries in any state of health
+ * @param context the client, as seen from the datacenter of the instances
+ * @param distance 0, or the position of a linked datacenter in the failover order, from 1
+ * @param dependency the catalog data behind the entries; null if they must not be cached
+ */
+record Candidates(
+    List<ServiceEntry> entries,
+    SelectionContext context,
+    int distance,
+    @Nullable CacheDependency dependency) {
+
+  /** Returns the dependency of a selection, which a drain or a warm-up can also end. */
+  @Nullable CacheDependency dependencyOf(SelectedInstances selected) {
+    return dependency == null
+        ? null
+        : CacheDependency.of(dependency, selected.validUntilEpochMillis());
+  }
+}
