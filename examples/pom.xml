@@ -10,7 +10,7 @@
 
   <artifactId>examples</artifactId>
   <name>Paceline examples</name>
-  <description>Small runnable programs; the README's snippets are compiled from here</description>
+  <description>Small runnable programs, and the tests of the README and the tutorials</description>
 
   <properties>
     <module.name>io.paceline.examples</module.name>
@@ -20,8 +20,6 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
-    <!-- Logback is the provider of SLF4J here, also in tests. -->
-    <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>
@@ -54,10 +52,8 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
-      <!-- An example shows in its log which seed it joined through, or why it could not. -->
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -67,6 +63,12 @@
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -31,7 +31,6 @@ public final class HttpFailoverExample {
 
   @SuppressWarnings("try") // the second server is never referenced
   public static void main(String[] args) throws Exception {
-    System.setProperty("slf4j.internal.verbosity", "ERROR"); // nothing is logged here
     try (GossipNode node =
         GossipNode.start(GossipConfig.local("client").bind("127.0.0.1", 0).build())) {
       String seed = "127.0.0.1:" + node.address().getPort();

@@ -3,11 +3,16 @@ package io.paceline.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
@@ -17,43 +22,20 @@ import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.UserEvent;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.Map;
 
-/** Everything that a member can do besides registering and looking up. */
-public final class JavaExample {
+/** The code that the reference pages quote or link to. Compiling it keeps them up to date. */
+final class ReferenceSnippets {
+  private ReferenceSnippets() {}
 
-  private JavaExample() {}
-
-  /**
-   * Runs each snippet once.
-   *
-   * @param args a directory for the node's state, then seeds; without seeds it is a cluster of one
-   */
-  public static void main(String[] args) throws Exception {
-    String[] seeds = Arrays.copyOfRange(args, 1, args.length);
-    try (Paceline paceline = start(Path.of(args[0]), seeds)) {
-      GossipNode node = paceline.node();
-      Subscription listener = members(node);
-      events(node);
-      queries(node);
-      tags(node);
-      Subscription watch = watch(paceline);
-      checks(paceline);
-      rotate(node);
-      watch.close();
-      listener.close();
-    }
-  }
-
-  private static Paceline start(Path directory, String[] seeds) throws IOException {
-    byte[] secret = new byte[32];
-    new SecureRandom().nextBytes(secret);
-    String key = Base64.getEncoder().encodeToString(secret);
+  static Paceline start(Path directory, String key, String[] seeds) throws IOException {
     // region start
     Paceline paceline =
         Paceline.builder()
@@ -68,7 +50,7 @@ public final class JavaExample {
     return paceline;
   }
 
-  private static Subscription members(GossipNode node) {
+  static Subscription members(GossipNode node) {
     for (Member member : node.members()) {
       System.out.println(member.name() + " " + member.status() + " " + member.tags());
     }
@@ -89,12 +71,12 @@ public final class JavaExample {
     return subscription;
   }
 
-  private static void events(GossipNode node) {
+  static void events(GossipNode node) {
     boolean coalesce = true; // a receiver may skip all but the latest event of this name
     node.fireEvent("deploy", "v2".getBytes(UTF_8), coalesce).join();
   }
 
-  private static void queries(GossipNode node) {
+  static void queries(GossipNode node) {
     node.handleQuery("uptime", query -> query.respond("3 days".getBytes(UTF_8)));
 
     QueryRequest request = QueryRequest.builder("uptime").filterTag("role", "^orders$").build();
@@ -102,27 +84,40 @@ public final class JavaExample {
     finished.responses().forEach((member, response) -> System.out.println(member + " responded"));
   }
 
-  private static void tags(GossipNode node) {
+  static void tags(GossipNode node) {
     node.setTags(Map.of("role", "orders", "version", "2")).join(); // replaces all tags
   }
 
-  private static Subscription watch(Paceline paceline) {
-    Subscription watch =
-        paceline
-            .catalog()
-            .watch(
-                "orders",
-                event -> {
-                  if (event instanceof CatalogEvent.Current current) {
-                    System.out.println(current.view().entries().size() + " instances");
-                  } else if (event instanceof CatalogEvent.Registered added) {
-                    System.out.println("new instance at " + added.entry().address());
-                  }
-                });
-    return watch;
+  static void read(ServiceCatalog catalog) {
+    // region read
+    ServiceView passing =
+        catalog.lookup(
+            "billing", ServiceFilter.atLeast(HealthStatus.PASSING).and(ServiceFilter.tag("v2")));
+    if (passing.isUnknown()) {
+      System.out.println("not known yet: " + passing.freshness().reason());
+    }
+    passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.port()));
+
+    var watch = catalog.watch("billing", event -> System.out.println(event));
+    // endregion
+    watch.close();
   }
 
-  private static void checks(Paceline paceline) {
+  static void call(ServiceChooser billing, HttpClient http, Duration timeout)
+      throws IOException, InterruptedException {
+    // region call
+    HttpResponse<String> response =
+        billing.call(
+            instance -> {
+              HttpRequest.Builder request = HttpRequest.newBuilder(instance.uri("http"));
+              return http.send(request.timeout(timeout).build(), BodyHandlers.ofString());
+            },
+            result -> CallOutcome.ofHttpStatus(result.statusCode()));
+    // endregion
+    System.out.println(response.body());
+  }
+
+  static void checks(Paceline paceline) {
     // region checks
     ServiceInstance orders = ServiceInstance.builder("orders").port(8080).build();
     HealthCheck http = HealthCheck.http("http://127.0.0.1:8080/healthz").build();
@@ -133,7 +128,7 @@ public final class JavaExample {
     // endregion
   }
 
-  private static void rotate(GossipNode node) {
+  static void rotate(GossipNode node) {
     byte[] newKey = new byte[32];
     new SecureRandom().nextBytes(newKey);
     KeyringReport report = node.keyring().install(newKey).join();

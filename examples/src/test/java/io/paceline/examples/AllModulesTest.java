@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
@@ -17,9 +18,9 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first example in a process of its own, with Consul and {@code dig}. */
+/** One application with gossip, DNS and Consul, configured by environment variables. */
 @Interop
-class PacelineExampleTest {
+class AllModulesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int TERMINATED = 143;
 
@@ -32,10 +33,10 @@ class PacelineExampleTest {
         Paceline peer = Paceline.builder().bind("127.0.0.1:0").start();
         Shell shell = new Shell(directory, variables(peer, consul))) {
       String classPath = System.getProperty("java.class.path");
-      Shell.Job example =
-          shell.java("-XX:TieredStopAtLevel=1", "-cp", classPath, PacelineExample.class.getName());
+      Shell.Job application =
+          shell.java("-XX:TieredStopAtLevel=1", "-cp", classPath, Application.class.getName());
       List<String> digs =
-          example.awaitOutput(" TXT").lines().filter(line -> line.startsWith("dig ")).toList();
+          application.awaitOutput(" TXT").lines().filter(line -> line.startsWith("dig ")).toList();
 
       assertThat(peer.service("web").await(PATIENCE).uri("http"))
           .hasToString("http://127.0.0.1:8080/");
@@ -43,10 +44,25 @@ class PacelineExampleTest {
       eventually(() -> shell.run(digs.get(0) + " || true").contains(" 8080 "));
       eventually(() -> shell.run(digs.get(1) + " || true").contains("\"path=/cart\""));
 
-      example.process().destroy();
-      example.awaitExit(TERMINATED);
+      application.process().destroy();
+      application.awaitExit(TERMINATED);
       assertThat(consul.get("/v1/health/service/web")).isEqualToIgnoringWhitespace("[]");
       eventually(() -> peer.node().member("shop").orElseThrow().status() == MemberStatus.LEFT);
+    }
+  }
+
+  static final class Application {
+    private Application() {}
+
+    public static void main(String[] args) throws Exception {
+      try (Paceline paceline = Paceline.builder().environment().start()) {
+        paceline.register(
+            ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
+        int port = paceline.dns().orElseThrow().address().getPort();
+        System.out.println("dig @127.0.0.1 -p " + port + " +short _web._tcp.service.consul SRV");
+        System.out.println("dig @127.0.0.1 -p " + port + " +short _web._tcp.service.consul TXT");
+        Thread.currentThread().join(); // Ctrl-C or SIGTERM leaves gossip and Consul
+      }
     }
   }
 

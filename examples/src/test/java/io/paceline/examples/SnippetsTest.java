@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Every Java snippet of a README or a guide is a region of an example, so that it compiles. A
- * snippet is preceded by {@code <!-- EmbedExample#embed -->}: the class, and the region's name.
+ * snippet is preceded by {@code <!-- Orders#file -->}: the class, and the region's name.
  */
-class ReadmeTest {
+class SnippetsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> SOURCES =
       List.of(
