@@ -36,11 +36,11 @@
     <module>internal/consul-json</module>
     <module>consul-agentless</module>
     <module>internal/consul-http</module>
+    <module>consul-agentless/ecwid</module>
     <module>paceline</module>
     <module>internal/kubernetes</module>
     <module>sidecar</module>
     <module>adapters/paceline-bom</module>
-    <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-http-client</module>
     <module>adapters/okhttp-interceptor</module>

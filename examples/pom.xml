@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>consul-agentless-ecwid</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>paceline</artifactId>
     </dependency>
     <dependency>

@@ -80,6 +80,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>consul-agentless-ecwid</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>paceline</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -91,11 +96,6 @@
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>sidecar</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>consul-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

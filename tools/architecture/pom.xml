@@ -74,7 +74,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-api</artifactId>
+      <artifactId>consul-agentless-ecwid</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

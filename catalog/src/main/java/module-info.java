@@ -43,7 +43,7 @@ module io.paceline.catalog {
       io.paceline.kubernetes,
       io.paceline.sidecar,
       io.paceline.spring,
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.gossip,
       io.paceline.probes;
   exports io.paceline.catalog.probe to

@@ -21,23 +21,23 @@ open module io.paceline.http {
   requires org.slf4j;
 
   exports io.paceline.http to
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.sidecar;
   exports io.paceline.http.access to
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.sidecar;
   exports io.paceline.http.changes to
       io.paceline.sidecar;
   exports io.paceline.http.checks to
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.sidecar;
   exports io.paceline.http.proxy to
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.sidecar;
   exports io.paceline.http.registration to
       io.paceline.sidecar;
   exports io.paceline.http.routing to
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.sidecar;
   exports io.paceline.http.server to
       io.paceline.sidecar;

@@ -13,6 +13,6 @@ module io.paceline.probes {
 
   exports io.paceline.probes to
       io.paceline,
-      io.paceline.consulapi,
+      io.paceline.consul.ecwid,
       io.paceline.gossip;
 }

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String NOT_SHIPPED = "tools|examples";
+  private static final String ECWID = "consul-agentless/ecwid";
 
   private static List<Path> modules;
   private static JavaClasses classes;
@@ -163,7 +164,7 @@ class ArchitectureTest {
     for (Path module : modules) {
       // These have no module descriptor, so all their public types are API.
       boolean isOpen =
-          module.startsWith(ROOT.resolve("adapters")) || module.startsWith(ROOT.resolve("testkit"));
+          Stream.of("adapters", "testkit", ECWID).map(ROOT::resolve).anyMatch(module::startsWith);
       List<Path> api =
           classes.stream()
               .filter(type -> isOpen || exported.contains(type.getPackageName()))
@@ -307,10 +308,10 @@ class ArchitectureTest {
             .anyMatch(arrow -> arrow.from.equals(from) && hasPath(arrows, arrow.to, to));
   }
 
-  /** Returns the name that the diagram uses: the top-level folder, or the folder in internal/. */
+  /** Returns the name that the diagram uses: the top-level folder, or a nested module's folder. */
   private static String folderOf(JavaClass type) {
     Path file = ROOT.relativize(fileOf(type));
-    return file.getName(file.startsWith("internal") ? 1 : 0).toString();
+    return file.getName(file.startsWith("internal") || file.startsWith(ECWID) ? 1 : 0).toString();
   }
 
   private static Path fileOf(JavaClass type) {

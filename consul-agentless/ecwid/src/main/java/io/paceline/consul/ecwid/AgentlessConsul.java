@@ -8,7 +8,8 @@ import io.paceline.consul.config.RegistrationConfig;
 /**
  * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at
  * the agent" are kept and checked in this process, and written to the servers' catalog in the
- * background. All other requests go to the servers, with failover and TLS.
+ * background. All other requests go to the servers, with failover and TLS. Catalog and health reads
+ * are stale unless they ask for {@code CONSISTENT}, so they work while Consul has no leader.
  *
  * <p>Thread-safe. Calls block and fail as the library's do: with {@code OperationException} for an
  * error status, and with {@code TransportException} if no server responds.
@@ -19,6 +20,17 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   private AgentlessConsul(InProcessAgent agent) {
     super(new ConsulRawClient(new InProcessHttpClient(agent)));
     this.agent = agent;
+  }
+
+  /**
+   * Creates a client with the default settings, in place of {@code new ConsulClient(agentHost)}.
+   * For an ACL token or a private CA, use {@link #client(ConsulConfig)}.
+   *
+   * @param servers the Consul servers, each as {@code [http[s]://]HOST[:PORT]}
+   * @throws IllegalArgumentException if there is no server, or an address is invalid
+   */
+  public static AgentlessConsul client(String... servers) {
+    return client(ConsulConfig.of(servers));
   }
 
   /**

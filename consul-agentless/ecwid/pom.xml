@@ -9,12 +9,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>consul-api</artifactId>
-  <name>Paceline consul-api</name>
+  <artifactId>consul-agentless-ecwid</artifactId>
+  <name>Paceline consul-agentless-ecwid</name>
   <description>Ecwid's ConsulClient without a Consul agent</description>
 
   <properties>
-    <module.name>io.paceline.consulapi</module.name>
+    <module.name>io.paceline.consul.ecwid</module.name>
   </properties>
 
   <dependencies>

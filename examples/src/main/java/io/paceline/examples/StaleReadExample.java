@@ -1,0 +1,39 @@
+package io.paceline.examples;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
+import java.time.Duration;
+
+/**
+ * Registers a service with a Consul server, without an agent, and keeps finding it while Consul is
+ * down. It needs only {@code consul-agentless}.
+ */
+public final class StaleReadExample {
+  private StaleReadExample() {}
+
+  /** Prints six lookups, two seconds apart. */
+  public static void main(String[] args) throws Exception {
+    LocalConsul.require();
+    System.out.println("Stop Consul while this runs: the lookups go on, and are marked stale.");
+    // region alone
+    String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
+    try (var consul = ConsulServers.of(ConsulConfig.of(server));
+        var node = AgentlessRegistration.start(consul, RegistrationConfig.of("app", "127.0.0.1"))) {
+      node.register(ServiceInstance.builder("orders").port(8080).build());
+      var reads = ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(3)).build();
+      var catalog = consul.startCatalog(reads);
+      var orders = ServiceChooser.builder(catalog, "orders").build();
+      for (int i = 0; i < 6; i++) {
+        var instance = orders.await(Duration.ofSeconds(30)); // from memory, even if Consul is down
+        System.out.println(instance.uri("http") + " " + catalog.lookup("orders").freshness());
+        Thread.sleep(2_000);
+      }
+    }
+    // endregion
+  }
+}

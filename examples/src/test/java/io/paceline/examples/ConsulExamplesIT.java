@@ -1,0 +1,66 @@
+package io.paceline.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConsulExamplesIT {
+  @TempDir Path directory;
+
+  @Test
+  @Interop
+  void the_ecwid_client_registers_in_the_catalog_and_reads_stale() throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Shell shell = shell(consul.http())) {
+      assertThat(start(shell, EcwidExample.class).awaitExit(0))
+          .contains("billing is at 127.0.0.1:8080 on node paceline-");
+
+      assertThat(consul.log())
+          .containsPattern("/v1/health/service/billing\\?\\S*stale")
+          .doesNotContain("/v1/agent/service/register");
+      assertThat(consul.get("/v1/catalog/services")).doesNotContain("billing");
+    }
+  }
+
+  @Test
+  @Interop
+  void lookups_go_on_after_consul_is_killed() throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Shell shell = shell(consul.http())) {
+      Shell.Job example = start(shell, StaleReadExample.class);
+      example.awaitOutput("http://127.0.0.1:8080/");
+
+      consul.kill();
+
+      assertThat(example.awaitExit(0)).contains("http://127.0.0.1:8080/ stale");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {EcwidExample.class, StaleReadExample.class})
+  void without_consul_an_example_prints_one_sentence(Class<?> example) throws IOException {
+    try (Shell shell = shell("127.0.0.1:1")) {
+      assertThat(start(shell, example).awaitExit(1).lines())
+          .filteredOn(line -> !line.contains("Picked up ")) // the JVM echoes JAVA_TOOL_OPTIONS
+          .singleElement()
+          .asString()
+          .startsWith("This example needs Consul at 127.0.0.1:1");
+    }
+  }
+
+  private Shell shell(String consul) {
+    return new Shell(directory, Map.of("CONSUL_HTTP_ADDR", consul));
+  }
+
+  private static Shell.Job start(Shell shell, Class<?> example) throws IOException {
+    return shell.java("-cp", "examples/target/paceline-examples.jar", example.getName());
+  }
+}
