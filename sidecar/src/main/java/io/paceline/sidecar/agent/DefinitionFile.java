@@ -10,6 +10,7 @@ import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.routing.HttpProblem;
+import io.paceline.sidecar.options.SimilarName;
 import io.paceline.sidecar.options.YamlFile;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -61,7 +62,10 @@ final class DefinitionFile {
           }
           list.getValue().forEach(one -> services.add(service(one)));
         }
-        default -> throw file.invalid(entry.getKeyNode(), "unknown key \"" + key(entry) + "\"");
+        default ->
+            throw file.invalid(
+                entry.getKeyNode(),
+                SimilarName.unknownKey(key(entry), List.of("service", "services")));
       }
     }
     return services;

@@ -6,9 +6,9 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.log.Journal;
+import io.paceline.sidecar.options.SimilarName;
 import java.io.IOException;
 import java.net.BindException;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +193,7 @@ public final class PacelineCommand implements Runnable {
     boolean takesCommand = !unmatched.getCommandLine().getSubcommands().isEmpty();
     String what = word.startsWith("-") ? "option" : takesCommand ? "command" : "argument";
     String message = "unknown " + what + " \"" + word + '"';
-    return optionWithWordsOf(word, unmatched.getCommandLine())
+    return similarOption(word, unmatched.getCommandLine())
         .or(() -> unmatched.getSuggestions().stream().findFirst())
         .map(similar -> message + "; did you mean " + similar + "?")
         .orElse(message);
@@ -203,15 +203,13 @@ public final class PacelineCommand implements Runnable {
    * picocli compares only the first letters, so it would suggest --join for Consul's --join-wan.
    * The ending -file is ignored, so that Consul's --config-file leads to --config.
    */
-  private static Optional<String> optionWithWordsOf(String typed, CommandLine command) {
+  private static Optional<String> similarOption(String typed, CommandLine command) {
     if (!typed.matches("--\\w.*")) {
       return Optional.empty();
     }
-    List<String> words = List.of(typed.replaceFirst("(-file)?(=.*)?$", "").split("-", -1));
-    return command.getCommandSpec().options().stream()
-        .map(option -> option.longestName())
-        .filter(name -> List.of(name.split("-", -1)).containsAll(words))
-        .min(Comparator.comparingInt(String::length));
+    return SimilarName.find(
+        typed.replaceFirst("(-file)?(=.*)?$", ""),
+        command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList());
   }
 
   private static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {

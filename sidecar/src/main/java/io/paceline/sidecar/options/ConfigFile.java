@@ -17,10 +17,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
- * dashes. A repeatable option takes a list; a key-value option such as {@code tag} also takes a
- * mapping.
+ * dashes, or {@linkplain ConsulKeys Consul's names}. A repeatable option takes a list; a key-value
+ * option such as {@code tag} also takes a mapping.
  */
 final class ConfigFile {
+  private static final Map<String, Setting<?>> KEYS = keys();
+
+  private final Map<Setting<?>, List<String>> options = new HashMap<>();
+  private final Map<Setting<?>, String> spellings = new HashMap<>();
   private final YamlFile file;
   private final Predicate<String> isRead;
 
@@ -40,8 +44,15 @@ final class ConfigFile {
 
   /** Returns the values of only these settings, and ignores all other keys and their errors. */
   static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
-    return new ConfigFile(file, key -> only.stream().anyMatch(one -> one.name().equals(key)))
+    return new ConfigFile(file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)))
         .options();
+  }
+
+  private static Map<String, Setting<?>> keys() {
+    Map<String, Setting<?>> keys = new HashMap<>(ConsulKeys.SETTINGS);
+    AgentSettings.all().forEach(setting -> keys.put(setting.name(), setting));
+    keys.remove(AgentSettings.CONFIG.name());
+    return Map.copyOf(keys);
   }
 
   private Map<Setting<?>, List<String>> options() {
@@ -52,27 +63,39 @@ final class ConfigFile {
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must be a mapping of options");
     }
-    Map<Setting<?>, List<String>> options = new HashMap<>();
-    for (NodeTuple entry : mapping.getValue()) {
-      String key = scalar(entry.getKeyNode());
-      if (!isRead.test(key)) {
-        continue;
-      }
-      Setting<?> setting =
-          AgentSettings.all().stream()
-              .filter(one -> one.name().equals(key) && !one.equals(AgentSettings.CONFIG))
-              .findFirst()
-              .orElseThrow(() -> file.invalid(entry.getKeyNode(), "unknown key \"" + key + "\""));
-      if (options.put(setting, values(setting, entry.getValueNode())) != null) {
-        throw file.invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
-      }
-    }
+    addAll("", mapping);
     options.values().removeIf(List::isEmpty);
     return options;
   }
 
-  private List<String> values(Setting<?> setting, Node value) {
-    String key = setting.name();
+  private void addAll(String prefix, MappingNode mapping) {
+    for (NodeTuple entry : mapping.getValue()) {
+      String key = prefix + scalar(entry.getKeyNode());
+      if (ConsulKeys.isSection(key) && entry.getValueNode() instanceof MappingNode section) {
+        addAll(key + ".", section);
+      } else if (isRead.test(key)) {
+        add(key, entry.getKeyNode(), entry.getValueNode());
+      }
+    }
+  }
+
+  private void add(String key, Node place, Node value) {
+    Setting<?> setting = KEYS.get(key);
+    if (setting != null) {
+      String earlier = spellings.put(setting, key);
+      if (earlier != null) {
+        String alias = earlier.equals(key) ? "" : ": it is the same option as \"" + earlier + '"';
+        throw file.invalid(place, "duplicate key \"" + key + '"' + alias);
+      }
+      options.put(setting, values(key, setting, value));
+    } else if (!ConsulKeys.isSection(key)) {
+      throw file.invalid(place, SimilarName.unknownKey(key, KEYS.keySet()));
+    } else if (!value.getTag().equals(Tag.NULL)) {
+      throw file.invalid(value, "\"" + key + "\" takes a mapping");
+    }
+  }
+
+  private List<String> values(String key, Setting<?> setting, Node value) {
     if (value instanceof ScalarNode) {
       return value.getTag().equals(Tag.NULL) ? List.of() : List.of(scalar(value));
     }

@@ -2,6 +2,7 @@ package io.paceline.sidecar.options;
 
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
+import io.paceline.settings.ValueType;
 import io.paceline.settings.ValueType.Shape;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,8 +52,12 @@ public final class OptionSources {
     if (setting.type().shape() == Shape.SWITCH) {
       return flag.type(boolean.class).build();
     }
+    if (setting.type().equals(ValueType.BOOLEAN)) {
+      flag.arity("0..1").fallbackValue("true");
+    } else {
+      flag.arity("1");
+    }
     return flag.type(setting.type().isRepeatable() ? String[].class : String.class)
-        .arity("1")
         .paramLabel(setting.type().label())
         .build();
   }

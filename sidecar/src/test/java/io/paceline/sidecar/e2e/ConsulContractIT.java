@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Expensive
 class ConsulContractIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final int REQUESTS = 146;
+  private static final int REQUESTS = 145;
 
   /** Of the recorded catalog, what the requests do not register. */
   private static final List<String> CATALOG =

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.GossipConfig;
+import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +110,14 @@ class OptionSourcesTest {
           join: {a: b}          | :1:7: "join" takes a value, or a list
           join: [[a]]           | :1:8: expected a single value, not a list or a mapping
           config: other         | :1:1: unknown key "config"
+          jion: a               | :1:1: unknown key "jion"; did you mean "join"?
+          data_dir: a           | did you mean "data-dir"?
+          dataDir: a            | did you mean "data-dir"?
+          join_wan: a           | did you mean "wan-join"?
+          dns_config: {max_stale: 1s} | :1:14: unknown key "dns_config.max_stale"; did you mean "dns-max-stale"?
+          dns_config: {alow_stale: true} | did you mean "dns-allow-stale"?
+          dns_config: true      | :1:13: "dns_config" takes a mapping
+          dns-allow-stale: true\\ndns_config.allow_stale: false | the same option as "dns-allow-stale"
           help: true            | :1:1: unknown key "help"
           - node                | :1:1: the file must be a mapping of options
           'node: "a'            | :1:
@@ -141,6 +151,31 @@ class OptionSourcesTest {
     assertThat(gossip(Map.of(), "--allow-unencrypted=true").allowUnencrypted()).isTrue();
     assertThat(gossip(Map.of(), "--allow-unencrypted").allowUnencrypted()).isTrue();
     assertThat(gossip(Map.of(), "--allow-unencrypted=").allowUnencrypted()).isFalse();
+  }
+
+  @Test
+  void a_boolean_flag_without_a_value_is_true() {
+    AgentOptions options =
+        Agents.flags(
+            "--skip-leave-on-interrupt", "--dns-allow-stale", "false", "--leave-on-terminate");
+    assertThat(options.read(Map.of()).texts())
+        .containsEntry(AgentSettings.SKIP_LEAVE_ON_INTERRUPT, List.of("true"))
+        .containsEntry(Settings.DNS_ALLOW_STALE, List.of("false"))
+        .containsEntry(AgentSettings.LEAVE_ON_TERMINATE, List.of("true"));
+  }
+
+  @Test
+  void the_file_accepts_consuls_spellings() throws IOException {
+    Path file =
+        file("{\"skip_leave_on_interrupt\": true, \"dns_config\": {\"allow_stale\": false}}");
+    assertThat(Agents.flags("--config", file.toString()).read(Map.of()).texts())
+        .containsEntry(AgentSettings.SKIP_LEAVE_ON_INTERRUPT, List.of("true"))
+        .containsEntry(Settings.DNS_ALLOW_STALE, List.of("false"));
+  }
+
+  @Test
+  void a_key_that_resembles_no_option_gets_no_suggestion() throws IOException {
+    assertThat(Agents.error(2, "--config " + file("zork: 1"))).endsWith("unknown key \"zork\"");
   }
 
   @Test

@@ -59,6 +59,7 @@ public final class RegistryApi {
             Right.READ,
             call -> CompletableFuture.completedStage(services(call)))
         .write("/v1/agent/service/register", Right.REGISTER, this::register)
+        .alsoPost("/v1/agent/service/register")
         .write("/v1/agent/service/deregister/", Right.REGISTER, this::deregister);
     new ChecksApi(registry, node, targets).addTo(routes);
     new DrainApi(registry).addTo(routes);

@@ -28,9 +28,9 @@ public final class Router implements HttpHandler {
 
   private static final String ANY = "*";
 
-  private record Route(String method, Right right, HttpHandler handler) {
+  private record Route(String method, boolean alsoPost, Right right, HttpHandler handler) {
     boolean takes(String asked) {
-      return method.equals(ANY) || method.equals(asked);
+      return method.equals(ANY) || method.equals(asked) || (alsoPost && asked.equals("POST"));
     }
   }
 
@@ -106,7 +106,9 @@ public final class Router implements HttpHandler {
   }
 
   private static String allow(Route route) {
-    return route.method().equals(ANY) ? "OPTIONS,GET,PUT,DELETE" : "OPTIONS," + route.method();
+    return route.method().equals(ANY)
+        ? "OPTIONS,GET,PUT,DELETE"
+        : "OPTIONS," + route.method() + (route.alsoPost() ? ",POST" : "");
   }
 
   private static HttpReply failed(String method, String path, Throwable failure) {
@@ -137,7 +139,7 @@ public final class Router implements HttpHandler {
     HttpHandler wrap(String path, Right right, HttpHandler handler);
   }
 
-  /** Collects routes; each path has one method. */
+  /** Collects routes; each path has one handler. */
   public static final class Builder {
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
@@ -186,6 +188,17 @@ public final class Router implements HttpHandler {
               handler.handle(call).thenCompose(reply -> awaited.get().thenApply(shown -> reply)));
     }
 
+    /**
+     * Makes an existing route accept POST too. A browser sends a cross-origin POST without a
+     * preflight, so this relies on the server, which rejects every POST from a web page.
+     */
+    public Builder alsoPost(String path) {
+      Route route = requireNonNull(routes.get(path), path);
+      routes.put(
+          path, new Route(route.method(), /* alsoPost= */ true, route.right(), route.handler()));
+      return this;
+    }
+
     /** Adds a route for all methods. The handler may {@link HttpCall#require} more for some. */
     public Builder any(String path, Right right, HttpHandler handler) {
       return add(ANY, path, right, handler);
@@ -194,7 +207,11 @@ public final class Router implements HttpHandler {
     private Builder add(String method, String path, Right right, HttpHandler handler) {
       if (routes.putIfAbsent(
               path,
-              new Route(method, requireNonNull(right, "right"), wrapper.wrap(path, right, handler)))
+              new Route(
+                  method,
+                  /* alsoPost= */ false,
+                  requireNonNull(right, "right"),
+                  wrapper.wrap(path, right, handler)))
           != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }
