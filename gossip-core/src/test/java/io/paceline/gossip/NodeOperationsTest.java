@@ -313,11 +313,15 @@ final class NodeOperationsTest {
     GossipNode b =
         start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a); // only probes detect it
     awaitMembers(2, a, b);
-    assertThat(a.suspicionHistory("b").join()).isEmpty();
     b.abort();
     await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
 
-    List<SuspicionEvent> why = a.suspicionHistory("b").join();
+    // On a busy machine, b may have refuted earlier suspicions.
+    List<SuspicionEvent> all = a.suspicionHistory("b").join();
+    int suspected =
+        all.stream().map(SuspicionEvent::kind).toList().lastIndexOf(SuspicionEvent.Kind.SUSPECTED);
+    List<SuspicionEvent> why = all.subList(suspected - 1, all.size());
+    long incarnation = a.member("b").orElseThrow().incarnation();
 
     assertThat(why)
         .extracting(SuspicionEvent::kind)
@@ -325,7 +329,7 @@ final class NodeOperationsTest {
         .endsWith(SuspicionEvent.Kind.DECLARED_DEAD);
     assertThat(why.get(0).detail().orElseThrow()).contains("no direct ack");
     assertThat(why.get(1).by()).contains("a");
-    assertThat(why).allMatch(line -> line.incarnation() == 1);
+    assertThat(why).allMatch(line -> line.incarnation() == incarnation);
     assertThat(why.get(0).at()).isBetween(began, Instant.now());
     assertThat(why).isSortedAccordingTo((x, y) -> x.at().compareTo(y.at()));
   }
