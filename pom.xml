@@ -456,6 +456,41 @@
 
   <profiles>
     <profile>
+      <!-- AutoValue's annotations have no module name, so a descriptor must not require them. They stay on the class path, and only while compiling. -->
+      <id>named-module</id>
+      <activation>
+        <file>
+          <exists>src/main/java/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>--add-reads=${module.name}=ALL-UNNAMED</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <configuration>
+                <additionalOptions>--add-reads=${module.name}=ALL-UNNAMED</additionalOptions>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <profile>
       <!-- All portable tests, also those that are marked @Expensive. -Dtest=NAME activates it, so that a test that is named always runs. -->
       <id>expensive</id>
       <activation>

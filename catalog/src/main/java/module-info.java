@@ -2,10 +2,9 @@
  * The model of services and nodes, the read side of a catalog, the registry of local services, and
  * the selection of an instance. Start with {@link io.paceline.catalog.ServiceCatalog}.
  */
-// Our other modules are compiled later. AutoValue and Micrometer have no module descriptor.
+// Our other modules are compiled later. Micrometer has no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.catalog {
-  requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
   requires static micrometer.core;
   requires transitive org.jspecify;

@@ -2,10 +2,9 @@
  * Reads and writes Consul's catalog without a Consul agent. Start with {@link
  * io.paceline.consul.ConsulServers}.
  */
-// Our other modules are compiled later. AutoValue has no module descriptor.
-@SuppressWarnings({"module", "requires-automatic"})
+// Our other modules are compiled later.
+@SuppressWarnings("module")
 module io.paceline.consul {
-  requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
   requires static io.paceline.gossip; // for io.paceline.consul.gossip only
   requires transitive io.paceline.catalog;

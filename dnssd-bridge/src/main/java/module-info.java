@@ -5,7 +5,6 @@
 // io.paceline is compiled later. JmDNS and JNA have no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.dns {
-  requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
   requires transitive io.paceline.catalog;
   requires io.paceline.tls;

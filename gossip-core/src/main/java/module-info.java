@@ -2,10 +2,9 @@
  * Cluster membership on the memberlist and Serf protocol, and a service catalog that is replicated
  * by gossip. Start with {@link io.paceline.gossip.GossipNode}.
  */
-// Our other modules are compiled later. AutoValue and Micrometer have no module descriptor.
+// Our other modules are compiled later. Micrometer has no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
-  requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
   requires static micrometer.core;
   requires transitive io.paceline.catalog;

@@ -1,9 +1,7 @@
 /** Consul's HTTP API, for the agent and the adapter for Ecwid's client. It has no Java API. */
-// Its users are compiled later. AutoValue has no module descriptor. Gson reads the records of
-// responses.
-@SuppressWarnings({"module", "requires-automatic"})
+// Its users are compiled later. Gson reads the records of responses.
+@SuppressWarnings("module")
 open module io.paceline.http {
-  requires static auto.value.annotations;
   requires static java.compiler; // for @Generated
   requires static transitive io.paceline.consul;
   requires transitive io.paceline.gossip;
