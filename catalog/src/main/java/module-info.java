@@ -106,6 +106,10 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
+  exports io.paceline.net to
+      io.paceline.consul,
+      io.paceline.gossip,
+      io.paceline.probes;
   exports io.paceline.ratelimit to
       io.paceline.kubernetes,
       io.paceline.sidecar,

@@ -1,5 +1,6 @@
 package io.paceline.catalog;
 
+import io.paceline.net.SocketErrors;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 
@@ -43,7 +44,7 @@ public final class ListenException extends BindException {
                 },
                 text(address),
                 transport,
-                explanation(cause, address.getPort())));
+                explanation(cause, address)));
     this.protocol = protocol;
     initCause(cause);
   }
@@ -57,20 +58,17 @@ public final class ListenException extends BindException {
     return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
   }
 
-  /**
-   * Explains a failure by its message, because the JDK exposes errno only as the system's text for
-   * it.
-   */
-  private static String explanation(Throwable cause, int port) {
-    String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    if (reason.contains("in use")) {
+  private static String explanation(Throwable cause, InetSocketAddress address) {
+    if (SocketErrors.isInUse(cause)) {
       return "the port is in use; stop the process that uses it, or choose another port";
     }
-    if (reason.contains("Permission denied") && port < UNPRIVILEGED_PORT_MIN) {
-      return "ports below 1024 are privileged; grant CAP_NET_BIND_SERVICE, or choose a higher port";
-    }
-    if (reason.contains("assign requested address")) {
+    if (SocketErrors.isUnavailable(address.getAddress())) {
       return "this host does not have that address; choose another address";
+    }
+    String reason = SocketErrors.describe(cause);
+    if (address.getPort() > 0 && address.getPort() < UNPRIVILEGED_PORT_MIN) {
+      return reason
+          + "; ports below 1024 are privileged; grant CAP_NET_BIND_SERVICE, or choose a higher port";
     }
     return reason + "; choose another address";
   }

@@ -48,9 +48,6 @@ public final class FileProblem {
       return "it is not text in UTF-8";
     }
     String reason = e instanceof FileSystemException known ? known.getReason() : e.getMessage();
-    if (reason != null && reason.startsWith("Read-only")) {
-      return "the file system is read-only: mount it writable, or use another path";
-    }
     return reason == null ? e.toString() : reason;
   }
 

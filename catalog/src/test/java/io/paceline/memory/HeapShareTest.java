@@ -16,7 +16,7 @@ class HeapShareTest {
     for (HeapShare share : HeapShare.values()) {
       assertThat(page)
           .contains(
-              "| `%s` | %d %% | %d %% |".formatted(share, share.reservedPercent, share.percent));
+              "| `%s` | %s %% | %s %% |".formatted(share, share.reservedPercent, share.percent));
     }
   }
 

@@ -28,6 +28,7 @@ final class ConsulArchitectureTest {
                         "io.paceline.concurrent",
                         "io.paceline.files",
                         "io.paceline.hash",
+                        "io.paceline.net",
                         "io.paceline.ratelimit",
                         "io.paceline.tls",
                         "io.paceline.validation")))

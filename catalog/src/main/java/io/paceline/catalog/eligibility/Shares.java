@@ -5,6 +5,7 @@ import io.paceline.hash.StableHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -173,9 +174,12 @@ public final class Shares {
     return IntStream.range(0, size())
         .mapToObj(
             i ->
-                "%s/%s %.3f"
-                    .formatted(
-                        entries.get(i).node().name(), entries.get(i).instance().id(), share(i)))
+                String.format(
+                    Locale.ROOT,
+                    "%s/%s %.3f",
+                    entries.get(i).node().name(),
+                    entries.get(i).instance().id(),
+                    share(i)))
         .toList()
         .toString();
   }

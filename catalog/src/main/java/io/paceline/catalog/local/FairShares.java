@@ -87,8 +87,8 @@ final class FairShares {
     long share = FairBudget.room(0, others, BYTES_MAX);
     if (own > share) {
       throw new IllegalArgumentException(
-          ("the services of this client would take %d bytes of memory, but its share of the"
-                  + " agent's room is %d; deregister those that it no longer needs")
+          ("the services of this client would take %s bytes of memory, but its share of the"
+                  + " agent's room is %s; deregister those that it no longer needs")
               .formatted(own, share));
     }
   }

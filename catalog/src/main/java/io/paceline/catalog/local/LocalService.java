@@ -134,7 +134,7 @@ record LocalService(
     int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
     if (wanted.size() > max) {
       throw new IllegalArgumentException(
-          "%s has %d checks, at most %d are allowed"
+          "%s has %s checks, at most %s are allowed"
               .formatted(ofNode ? "the node" : "a service", wanted.size(), max));
     }
     Set<String> ids = new HashSet<>();
@@ -146,7 +146,7 @@ record LocalService(
       int chars = chars(check.definition().orElse(Map.of()));
       if (chars > DEFINITION_CHARS_MAX) {
         throw new IllegalArgumentException(
-            "the definition of check \"%s\" has %d characters, at most %d are allowed"
+            "the definition of check \"%s\" has %s characters, at most %s are allowed"
                 .formatted(check.id(), chars, DEFINITION_CHARS_MAX));
       }
     }

@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** Instances of the service "web", one on each node. */
@@ -40,7 +41,7 @@ public final class Instances {
   public static List<ServiceEntry> many(int count) {
     List<ServiceEntry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      entries.add(on("n%04d".formatted(i)));
+      entries.add(on(String.format(Locale.ROOT, "n%04d", i)));
     }
     return entries;
   }

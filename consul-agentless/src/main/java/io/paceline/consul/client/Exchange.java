@@ -7,9 +7,9 @@ import io.paceline.concurrent.LoggedTask;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.net.SocketErrors;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +113,7 @@ final class Exchange {
 
   /** Ends the exchange because the connection has failed, or could not be opened. */
   void failUnreachable(Throwable cause) {
-    String what = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    String what = SocketErrors.describe(cause);
     Throwable marked = connection == null ? new NotSentException(cause) : cause;
     fail(new ConsulException(Kind.UNREACHABLE, server + ": " + what, marked));
   }

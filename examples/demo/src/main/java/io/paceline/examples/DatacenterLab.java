@@ -50,7 +50,7 @@ public final class DatacenterLab {
 
   private void run() throws IOException {
     System.out.printf(
-        "Three datacenters. dc2 is %d ms from dc1; dc3 is %d ms from both.%n",
+        "Three datacenters. dc2 is %s ms from dc1; dc3 is %s ms from both.%n",
         NEAR.toMillis(), FAR.toMillis());
     Peer first = start("dc1", Duration.ZERO);
     start("dc2", NEAR);

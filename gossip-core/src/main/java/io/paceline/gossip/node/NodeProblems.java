@@ -49,7 +49,7 @@ public final class NodeProblems {
     for (HeapUsage usage : heap.usage()) {
       if (usage.utilizationPercent() > ALMOST_FULL_PERCENT) {
         problems.add(
-            "%s are at %d %% of their limit (heap share %s)"
+            "%s are at %s %% of their limit (heap share %s)"
                 .formatted(contents(usage.share()), usage.utilizationPercent(), usage.share()));
       }
     }

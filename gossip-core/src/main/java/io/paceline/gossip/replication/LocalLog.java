@@ -233,7 +233,7 @@ final class LocalLog {
       heapBytes += heapBytes(replicated, body);
       if (heapBytes > heapMax) {
         throw new IllegalArgumentException(
-            "the services of this node would take %d bytes of memory, its heap allows %d"
+            "the services of this node would take %s bytes of memory, its heap allows %s"
                 .formatted(heapBytes, config.localHeapMax()));
       }
       return new Encoded(instance, body, replicated);
@@ -246,17 +246,17 @@ final class LocalLog {
     private void requireLimits(String id, Bytes body) {
       if (body.size() > CatalogLimits.RECORD_BYTES) {
         throw new IllegalArgumentException(
-            "service \"%s\" takes %d bytes, at most %d are allowed"
+            "service \"%s\" takes %s bytes, at most %s are allowed"
                 .formatted(id, body.size(), CatalogLimits.RECORD_BYTES));
       }
       if (services > config.ownerRecordsMax() && services > log.services()) {
         throw new IllegalArgumentException(
-            "this node would own %d services, at most %d are allowed"
+            "this node would own %s services, at most %s are allowed"
                 .formatted(services, config.ownerRecordsMax()));
       }
       if (bytes > config.ownerBytesMax()) {
         throw new IllegalArgumentException(
-            "the services of this node would take %d bytes, at most %d are allowed"
+            "the services of this node would take %s bytes, at most %s are allowed"
                 .formatted(bytes, config.ownerBytesMax()));
       }
     }

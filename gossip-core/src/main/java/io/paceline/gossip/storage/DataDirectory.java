@@ -207,7 +207,7 @@ final class DataDirectory implements AutoCloseable {
     byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
     if (content.length > REGISTRATIONS_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "the services of this node take %d bytes in the data directory, at most %d are allowed"
+          "the services of this node take %s bytes in the data directory, at most %s are allowed"
               .formatted(content.length, REGISTRATIONS_BYTES_MAX));
     }
     registrations.write(content);

@@ -22,7 +22,7 @@ final class PacketSender {
 
   // Linux errno values: epoll is Linux-only
   private static final int ENETUNREACH = 101;
-  static final int ECONNREFUSED = 111;
+  private static final int ECONNREFUSED = 111;
   private static final int EHOSTUNREACH = 113;
   private final PacketCodec codec;
   private final Faults faults;

@@ -16,6 +16,7 @@ import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.net.SocketErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -157,18 +158,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     listener.onClosed(this, connectFailure(cause));
   }
 
-  /**
-   * Classifies a failure to connect. Only the message distinguishes a refusal from other errors.
-   * Linux translates that message, but Netty's epoll transport adds the error number. Without the
-   * number, a translated refusal is a failure of unknown cause, from which the engine concludes
-   * nothing.
-   */
   static CloseReason connectFailure(Throwable cause) {
-    String message = String.valueOf(cause.getMessage());
-    return message.contains("Connection refused")
-            || message.contains("error(-" + PacketSender.ECONNREFUSED + ")")
-        ? CloseReason.REFUSED
-        : CloseReason.CONNECT_FAILED;
+    return SocketErrors.isRefused(cause) ? CloseReason.REFUSED : CloseReason.CONNECT_FAILED;
   }
 
   @Override

@@ -63,7 +63,7 @@ final class PodAnnotations {
       services.add(0, "");
     }
     if (services.size() > SERVICES_MAX) {
-      warnings.add("only the first %d services of a pod are registered".formatted(SERVICES_MAX));
+      warnings.add("only the first %s services of a pod are registered".formatted(SERVICES_MAX));
     }
     return services.stream().limit(SERVICES_MAX).toList();
   }
@@ -107,7 +107,7 @@ final class PodAnnotations {
         values.entrySet().stream().mapToInt(e -> e.getKey().length() + e.getValue().length()).sum();
     if (chars > CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the annotations %s* have %d characters, at most %d are allowed"
+          "the annotations %s* have %s characters, at most %s are allowed"
               .formatted(PREFIX, chars, CHARS_MAX));
     }
   }
@@ -158,7 +158,7 @@ final class PodAnnotations {
     Port first = declared.get(0);
     if (declared.size() > 1) {
       warnings.add(
-          "%s is missing, so the first of %d ports is used: %d"
+          "%s is missing, so the first of %s ports is used: %s"
               .formatted(PORT, declared.size(), first.containerPort()));
     }
     return first;
@@ -188,7 +188,7 @@ final class PodAnnotations {
     Integer hostPort = port.hostPort();
     if (hostPort == null) {
       throw new IllegalArgumentException(
-          "%s is \"node\", but the port %d has no hostPort"
+          "%s is \"node\", but the port %s has no hostPort"
               .formatted(ADDRESS, port.containerPort()));
     }
     return hostPort;

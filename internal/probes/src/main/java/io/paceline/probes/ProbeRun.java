@@ -20,6 +20,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.concurrent.Futures;
+import io.paceline.net.SocketErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -159,7 +160,7 @@ final class ProbeRun {
     String reason =
         cause instanceof ConnectTimeoutException
             ? "Connect timed out"
-            : requireNonNullElse(cause.getCause(), cause).getMessage();
+            : SocketErrors.describe(requireNonNullElse(cause.getCause(), cause));
     return CompletableFuture.failedFuture(
         new IOException("could not connect to " + target + ": " + reason, cause));
   }

@@ -130,7 +130,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
             service,
             healthy == 0
                 ? "no healthy instance"
-                : "%d of %d instances healthy".formatted(healthy, instances.size()),
+                : "%s of %s instances healthy".formatted(healthy, instances.size()),
             first.id(),
             first.node(),
             out.size() == 1 ? "" : ", like " + (out.size() - 1) + " more",

@@ -110,7 +110,7 @@ final class StatusCommand implements Callable<Integer> {
       String first = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
       return names.isEmpty()
           ? ""
-          : ", %d %s (%s%s)"
+          : ", %s %s (%s%s)"
               .formatted(names.size(), state, first, names.size() > NAMES_MAX ? ", ..." : "");
     }
   }

@@ -187,7 +187,7 @@ class HttpApiReferenceTest {
     assertThat(response.statusCode()).as("%s: %s", operation, response.body()).isEqualTo(status);
 
     String described =
-        "/paths/%s/%s/responses/%d"
+        "/paths/%s/%s/responses/%s"
             .formatted(escape(path), method.toLowerCase(Locale.ROOT), status);
     assertThat(document.at(described).isObject()).as("%s is described", described).isTrue();
     described = document.at(described).path("$ref").asText("#" + described).substring(1);

@@ -86,7 +86,7 @@ final class RollingRestartThroughAgentsTest {
   private void restartAgent(int index, boolean leaves) throws IOException, InterruptedException {
     Agent old = agents.get(index);
     String addresses =
-        " --bind 127.0.0.1:%d --http 127.0.0.1:%d"
+        " --bind 127.0.0.1:%s --http 127.0.0.1:%s"
             .formatted(old.gossipAddress().getPort(), old.httpAddress().getPort());
     (leaves ? old.leave() : old.announceRestart()).join();
     old.close();

@@ -43,9 +43,9 @@ final class CheckedApplication implements AutoCloseable {
     String body =
         """
         {"Name": "shop", "Checks": [
-          {"HTTP": "https://127.0.0.1:%d/", "Method": "POST", "Body": "ping", "Interval": "%3$s",
+          {"HTTP": "https://127.0.0.1:%s/", "Method": "POST", "Body": "ping", "Interval": "%3$s",
            "TLSSkipVerify": true, "TLSServerName": "shop", "Timeout": "1m"},
-          {"UDP": "127.0.0.1:%d", "Interval": "%3$s"},
+          {"UDP": "127.0.0.1:%s", "Interval": "%3$s"},
           {"AliasService": "shop"}]}"""
             .formatted(https.getAddress().getPort(), udp.getLocalPort(), interval);
     HttpExchange reply = HttpExchange.ask(agent.http(), "PUT /v1/agent/service/register", body);

@@ -40,9 +40,9 @@ final class Coverage {
     List<String> missing =
         faults.stream().filter(fault -> !injected.contains(fault)).map(Fault::toString).toList();
     return """
-    injected %d of %d faults%s
-    %d pairs overlapped within a datacenter: %s
-    %d pairs overlapped across the datacenters: %s
+    injected %s of %s faults%s
+    %s pairs overlapped within a datacenter: %s
+    %s pairs overlapped across the datacenters: %s
     """
         .formatted(
             injected.size(),

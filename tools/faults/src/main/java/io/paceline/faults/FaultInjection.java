@@ -252,7 +252,7 @@ public final class FaultInjection implements Callable<Integer> {
   }
 
   private String replay() {
-    return "tools/faults/run --seed=%d --modes=%s%s%s"
+    return "tools/faults/run --seed=%s --modes=%s%s%s"
         .formatted(
             seed,
             names(modes),

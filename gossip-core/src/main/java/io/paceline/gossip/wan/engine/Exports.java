@@ -190,7 +190,7 @@ final class Exports {
         next.content().put(key, value);
       } else {
         state.limitReached(
-            "not exporting instance %s of node %s: it exceeds %d bytes"
+            "not exporting instance %s of node %s: it exceeds %s bytes"
                 .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
       }
     }

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
 final class LinkFailure {
   /** For a peer that responds in another protocol. */
   static final String WRONG_PORT =
-      "the peer speaks another protocol; a link needs the WAN port (default %d), not the gossip port"
+      "the peer speaks another protocol; a link needs the WAN port (default %s), not the gossip port"
           .formatted(WanConfig.DEFAULT_PORT);
 
   static final String CLOSED = "closed by the peer; its log may have the reason";

@@ -77,7 +77,7 @@ final class BodyWriter extends Writer {
     if (size > bytesMax) {
       throw new HttpProblem(
           503,
-          ("The response exceeds the %d bytes for which this agent has memory;"
+          ("The response exceeds the %s bytes for which this agent has memory;"
                   + " ask for fewer services, or give the agent more memory")
               .formatted(bytesMax));
     }

@@ -11,6 +11,7 @@ import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -152,8 +153,11 @@ class HostileTokenTest {
   private void fillUntilRefused(TestClient client, String service) {
     int count = 0;
     for (int tags : List.of(120, 8, 0)) {
-      List<String> texts = IntStream.range(0, tags).mapToObj("'%0250d'"::formatted).toList();
-      String request = "agent/service/register {'Name': '%s', 'ID': '%1$s-many-%d', 'Tags': %s}";
+      List<String> texts =
+          IntStream.range(0, tags)
+              .mapToObj(i -> String.format(Locale.ROOT, "'%0250d'", i))
+              .toList();
+      String request = "agent/service/register {'Name': '%s', 'ID': '%1$s-many-%s', 'Tags': %s}";
       HttpReply reply;
       do {
         reply = put(client, request.formatted(service, count++, texts));

@@ -67,7 +67,7 @@ public final class Verdict {
     findings.forEach(
         (name, found) -> {
           text.append(
-              "%-34s %7d checked, %d violations\n"
+              "%-34s %7s checked, %s violations\n"
                   .formatted(name, found.checked(), found.violations().size()));
           found.gaps().forEach(gap -> text.append("  CHECKED TOO LITTLE: " + gap + "\n"));
         });
@@ -82,7 +82,7 @@ public final class Verdict {
           for (List<Violation> series : series(found.violations())) {
             Violation first = series.get(0);
             timelines.add(
-                "VIOLATION of \"%s\" (%d times%s)\n  first at %s\n  %s\n%s"
+                "VIOLATION of \"%s\" (%s times%s)\n  first at %s\n  %s\n%s"
                     .formatted(
                         name,
                         series.size(),

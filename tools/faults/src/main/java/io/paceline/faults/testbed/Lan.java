@@ -41,7 +41,7 @@ final class Lan {
 
   /** Returns an address in the form of {@link java.net.InetAddress#getHostAddress}. */
   String address(int machine, int generation) {
-    return (isIpv6 ? "fd00:%d:0:0:0:0:%d:%d" : "10.%d.%d.%d")
+    return (isIpv6 ? "fd00:%s:0:0:0:0:%s:%s" : "10.%s.%s.%s")
         .formatted(number, machine, generation);
   }
 
