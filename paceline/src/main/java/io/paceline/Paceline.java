@@ -1,5 +1,6 @@
 package io.paceline;
 
+import io.paceline.wiring.PortRange;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ListenException;
@@ -115,7 +116,7 @@ public final class Paceline implements AutoCloseable {
   private volatile Optional<MdnsBridge> mdns = Optional.empty();
   private boolean canActivate = true; // guarded by this
 
-  private Paceline(MemberConfig settings, boolean leavesAtExit) throws IOException {
+  private Paceline(MemberConfig settings, int dnsPorts, boolean leavesAtExit) throws IOException {
     datacenter = settings.datacenter();
     addressWithoutGossip = settings.address();
     mdnsConfig = settings.mdns();
@@ -136,7 +137,7 @@ public final class Paceline implements AutoCloseable {
       catalog = shownCatalog();
       registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
       dns =
-          settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
+          settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get(), dnsPorts));
     } catch (IOException | RuntimeException | LinkageError e) {
       parts.close();
       node.ifPresent(GossipNode::abort);
@@ -211,10 +212,10 @@ public final class Paceline implements AutoCloseable {
     return shown;
   }
 
-  private DnsServer startDns(DnsConfig config) throws IOException {
+  private DnsServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
-    return servers.add(DnsServer.start(own.build(), catalog, registry()));
+    return servers.add(PortRange.listen(ListenException.Protocol.DNS, config.bind(), ports, address -> DnsServer.start(own.bind(address).build(), catalog, registry())));
   }
 
   /**
@@ -510,7 +511,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, or {@code :PORT} for all
+     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for the default address, or {@code :PORT} for all
      * addresses. An interface or a CIDR block may stand for the address; port 0 selects a free
      * port.
      *
@@ -1031,7 +1032,7 @@ public final class Paceline implements AutoCloseable {
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();
-      return new Paceline(Resolver.resolve(values, custom), shutdownHook);
+      return new Paceline(Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook);
     }
 
     /**

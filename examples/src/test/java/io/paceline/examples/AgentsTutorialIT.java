@@ -71,7 +71,7 @@ class AgentsTutorialIT {
         first.run(startFirst);
         first.repeat(firstIsUp);
         beside.run(alias);
-        beside.run(page.next("--dns 127.0.0.1:8601"));
+        beside.run(page.next("--join localhost"));
         first.run(register);
         beside.repeat(page.next("dig "));
         beside.run("until grep -q 'is up' second.log; do sleep 0.1; done");

@@ -148,10 +148,13 @@ public final class Resolver {
 
   @SuppressWarnings("ReferenceEquality") // an equal address that was configured is not the default
   private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
-    String byDefault = hasKey() ? ":" + GossipConfig.DEFAULT_PORT : "127.0.0.1";
+    int port = GossipConfig.DEFAULT_PORT;
+    InetSocketAddress byDefault =
+        hasKey() && !runsOffline()
+            ? LocalAddress.parse(":" + port, port)
+            : LocalAddress.loopback(port);
     InetSocketAddress bind =
-        values.localAddress(
-            Settings.BIND, values.get(Settings.BIND).orElse(byDefault), GossipConfig.DEFAULT_PORT);
+        values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
     GossipConfig config = withStableName(gossip(bind));
     // A customization may have set the tag.
     String dc =
@@ -169,6 +172,23 @@ public final class Resolver {
         mdns(),
         consul,
         Optional.empty());
+  }
+
+  /**
+   * Returns whether this host has no network, and the member needs none. A member with remote seeds
+   * fails to start instead, so that its supervisor retries when the network is up.
+   */
+  private boolean runsOffline() throws IOException {
+    return !values.hasRemoteSeed()
+        && custom.seedProviders.isEmpty()
+        && !values.has(Settings.ADVERTISE)
+        && LocalAddress.all().stream()
+            .allMatch(ip -> ip.isLoopbackAddress() || ip.isLinkLocalAddress());
+  }
+
+  private InetSocketAddress listenAddress(Setting<String> setting, InetSocketAddress byDefault)
+      throws IOException {
+    return values.naming(setting, () -> LocalAddress.parse(required(setting), byDefault));
   }
 
   private GossipConfig gossip(InetSocketAddress bind) throws IOException {
@@ -259,6 +279,10 @@ public final class Resolver {
   // ---- other datacenters ----
 
   private WanConfig wan(InetAddress gossip) throws IOException {
+    if (values.has(Settings.WAN_BIND)) {
+      builders.wan.bind(
+          listenAddress(Settings.WAN_BIND, new InetSocketAddress(gossip, WanConfig.DEFAULT_PORT)));
+    }
     Setting<?>[] files = {Settings.WAN_CA_FILE, Settings.WAN_CERT_FILE, Settings.WAN_KEY_FILE};
     if (values.hasAllOrNone(files)) {
       readGatewayCertificate();

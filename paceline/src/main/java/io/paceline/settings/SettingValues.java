@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,8 +26,12 @@ public final class SettingValues {
     R run() throws IOException;
   }
 
+  private static final Pattern LOOPBACK_SEED =
+      Pattern.compile("(?i)::1|(localhost|127(\\.\\d+){3}|\\[::1])?(:\\d+)?");
+
   private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
   private final Map<Setting<?>, String> sources = new HashMap<>(); // of the parsed values
+  private final Map<Setting<?>, Integer> portCounts = new HashMap<>();
   private final Function<Setting<?>, String> spelling;
   private final LoadedFiles files = new LoadedFiles();
 
@@ -108,10 +113,28 @@ public final class SettingValues {
     return count != 0;
   }
 
-  /** Resolves an address of this host, which is the text of this setting. */
+  /**
+   * Resolves an address of this host, which is the text of this setting. A bare port is on
+   * loopback.
+   */
   public InetSocketAddress localAddress(Setting<?> setting, String text, int defaultPort)
       throws IOException {
-    return naming(setting, () -> LocalAddress.parse(text, defaultPort));
+    return naming(setting, () -> LocalAddress.parse(text, LocalAddress.loopback(defaultPort)));
+  }
+
+  /** Returns whether a seed is anything but {@code localhost} or a loopback address. */
+  public boolean hasRemoteSeed() {
+    return !list(Settings.JOIN).stream().allMatch(LOOPBACK_SEED.asMatchPredicate());
+  }
+
+  /** Lets the server of an address setting take the first free one of so many consecutive ports. */
+  public void setPortCount(Setting<String> address, int count) {
+    portCounts.put(address, count);
+  }
+
+  /** Returns how many ports the server of an address setting may try; 1 by default. */
+  public int portCount(Setting<String> address) {
+    return portCounts.getOrDefault(address, 1);
   }
 
   /** Runs a step, and puts the name of the setting before the message of an invalid value. */

@@ -196,7 +196,7 @@ public final class Settings {
       add("DNS", "dns", ADDRESS, "address for DNS, over UDP and TCP")
           .details("The default port is 8600.")
           .byDefault("off")
-          .sets((to, address) -> to.dns.bind(LocalAddress.parse(address, DNS_PORT)));
+          .sets((to, address) -> to.dns.bind(LocalAddress.parse(address, LocalAddress.loopback(DNS_PORT))));
 
   public static final Setting<String> DNS_TLS =
       dns("dns-tls", ADDRESS, "address for DNS over TLS")
@@ -475,8 +475,7 @@ public final class Settings {
 
   public static final Setting<String> WAN_BIND =
       wan("wan-bind", ADDRESS, "address for links between datacenters, over TCP")
-          .byDefault("the address of --bind, port 8302")
-          .sets((to, address) -> to.wan.bind(LocalAddress.parse(address, WanConfig.DEFAULT_PORT)));
+          .byDefault("the address of --bind, port 8302");
 
   public static final Setting<String> WAN_ADVERTISE =
       wan("wan-advertise", text("HOST[:PORT]"), "WAN address that other datacenters connect to")

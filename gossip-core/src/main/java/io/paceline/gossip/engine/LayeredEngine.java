@@ -196,7 +196,9 @@ public final class LayeredEngine implements GossipEngine {
     List<Message> accepted = new ArrayList<>(parts.size());
     int pings = 0;
     for (Message part : parts) {
-      if (part instanceof Ping ping && ping.advertisesOtherIp(from)) {
+      if (part instanceof Ping ping
+          && ping.advertisesOtherIp(from)
+          && !isFromThisHost(from, ping)) {
         out.fault(
             "member advertises an address that it does not send from",
             from,
@@ -209,6 +211,14 @@ public final class LayeredEngine implements GossipEngine {
       }
     }
     return accepted;
+  }
+
+  /** A member that binds all addresses sends from loopback to a peer that binds only loopback. */
+  private static boolean isFromThisHost(PeerAddress from, Ping ping) {
+    PeerAddress advertised = ping.source();
+    return from.ip().isLoopbackAddress()
+        && advertised != null
+        && !advertised.ip().isLoopbackAddress();
   }
 
   private void onMessages(long nowNanos, PeerAddress from, List<Message> messages) {

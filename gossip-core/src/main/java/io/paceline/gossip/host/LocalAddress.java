@@ -33,7 +33,7 @@ public final class LocalAddress {
 
   /**
    * Parses a bind or advertise address in any form of {@link HostAndPort#parseLocal}. The host may
-   * also be a template for {@link #find}; a port alone stands for all addresses of this host, of
+   * also be a template for {@link #find}; {@code :PORT} stands for all addresses of this host, of
    * both families where it has both.
    *
    * @throws IllegalArgumentException if the text is malformed
@@ -43,6 +43,27 @@ public final class LocalAddress {
     HostAndPort address = HostAndPort.parseLocal(text, defaultPort);
     InetAddress ip = address.host().isEmpty() ? wildcard() : find(address.host());
     return new InetSocketAddress(ip, address.port());
+  }
+
+  /**
+   * Like {@link #parse(String, int)}, but also accepts a bare port such as {@code 8601}, which
+   * keeps the default IP address.
+   */
+  public static InetSocketAddress parse(String text, InetSocketAddress byDefault)
+      throws IOException {
+    return isBarePort(text)
+        ? new InetSocketAddress(
+            byDefault.getAddress(), HostAndPort.parseLocal(":" + text, 0).port())
+        : parse(text, byDefault.getPort());
+  }
+
+  /** Returns this port of 127.0.0.1, whichever address family the JVM prefers. */
+  public static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress("127.0.0.1", port);
+  }
+
+  private static boolean isBarePort(String text) {
+    return text.matches("\\d+");
   }
 
   /**
@@ -141,7 +162,7 @@ public final class LocalAddress {
    * neither.
    */
   public static Optional<String> network(String text) throws IOException {
-    String host = HostAndPort.parseLocal(text, 0).host();
+    String host = isBarePort(text) ? "" : HostAndPort.parseLocal(text, 0).host();
     boolean written =
         host.indexOf('/') >= 0
             || (host.matches("\\w[\\w.-]*") && NetworkInterface.getByName(host) != null);

@@ -242,7 +242,8 @@ public final class SeedResolver implements AutoCloseable {
     List<PeerAddress> addresses = new ArrayList<>();
     try {
       HostAndPort parsed = HostAndPort.parse(entry == null ? "" : entry, providers.defaultPort());
-      for (InetAddress ip : InetAddress.getAllByName(parsed.host())) {
+      for (InetAddress ip :
+          usable(List.of(InetAddress.getAllByName(parsed.host())), bound.get().getAddress())) {
         addresses.add(new PeerAddress(ip, parsed.port()));
       }
     } catch (IllegalArgumentException e) {
@@ -251,6 +252,18 @@ public final class SeedResolver implements AutoCloseable {
       LOG.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
     }
     return addresses;
+  }
+
+  /**
+   * Reduces the addresses of {@code localhost} to the family that this process is bound to, if any.
+   * Otherwise the first member on 127.0.0.1 would wait for a peer at ::1, which it cannot ping.
+   */
+  static List<InetAddress> usable(List<InetAddress> resolved, InetAddress bound) {
+    return bound.isLoopbackAddress() && resolved.contains(bound)
+        ? resolved.stream()
+            .filter(ip -> ip.getAddress().length == bound.getAddress().length)
+            .toList()
+        : resolved;
   }
 
   private boolean isLocal(PeerAddress address) throws SocketException {

@@ -116,4 +116,15 @@ class SeedResolverTest {
     }
     assertThat(faults.counts()).containsEntry("too many seeds", 2L);
   }
+
+  @Test
+  void a_member_on_loopback_ignores_the_other_address_family_of_localhost() throws Exception {
+    InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
+    InetAddress ipv6 = InetAddress.getByName("::1");
+    List<InetAddress> localhost = List.of(ipv4, ipv6);
+
+    assertThat(SeedResolver.usable(localhost, ipv4)).containsExactly(ipv4);
+    assertThat(SeedResolver.usable(localhost, ipv6)).containsExactly(ipv6);
+    assertThat(SeedResolver.usable(localhost, InetAddress.getByName("::"))).isEqualTo(localhost);
+  }
 }

@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
+import io.paceline.catalog.ListenException;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.OriginRegistry;
@@ -11,6 +12,7 @@ import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.NativeImage;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
+import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
@@ -41,6 +43,7 @@ import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.secrets.OwnerToken;
 import io.paceline.wiring.Parts;
+import io.paceline.wiring.PortRange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -122,12 +125,11 @@ public final class Agent implements AutoCloseable {
       HttpSecurity security = checked.httpSecurity().withTokens(owner::identify);
       http =
           parts.add(
-              HttpServer.start(
+              PortRange.listen(
+                  ListenException.Protocol.HTTP,
                   checked.httpBind(),
-                  httpMetrics.counting(api),
-                  security,
-                  httpFaults,
-                  CatalogFront.of(paceline.catalog()).heap()));
+                  options.httpPortCount(),
+                  address -> serveHttp(address, security)));
       listening.complete(http);
       owner.publishEarly(http.address());
       metricsServer = serveMetrics(checked.metricsBind());
@@ -180,6 +182,16 @@ public final class Agent implements AutoCloseable {
     return new LivenessApi(
         Map.of("gossip", () -> node.suspicionHistory(node.name()), "checks", registry::ping),
         STUCK_AFTER);
+  }
+
+  private HttpServer serveHttp(InetSocketAddress address, HttpSecurity security)
+      throws IOException {
+    return HttpServer.start(
+        address,
+        httpMetrics.counting(api),
+        security,
+        httpFaults,
+        CatalogFront.of(paceline.catalog()).heap());
   }
 
   private Optional<HttpServer> serveMetrics(Optional<InetSocketAddress> address)
@@ -309,7 +321,19 @@ public final class Agent implements AutoCloseable {
   private void logStart(AgentOptions options) {
     log.info("started Paceline {}", AgentVersion.text());
     options.tokenWarnings(http.address().getAddress()).forEach(log::warn);
+    if (options.httpPortCount() > 1 && httpAddress().getPort() != AgentSettings.HTTP_PORT) {
+      log.info(
+          "port {} is in use; commands reach this agent with PACELINE_HTTP_ADDR={}",
+          AgentSettings.HTTP_PORT,
+          PeerAddress.of(httpAddress()));
+    }
     if (options.get(Settings.JOIN).isEmpty()) {
+      if (options.get(Settings.BIND).or(() -> options.get(Settings.ADVERTISE)).isEmpty()
+          && gossipAddress().getPort() != GossipConfig.DEFAULT_PORT) {
+        log.warn(
+            "another process has port {}, so members that join this host will not find this agent; if that process is a member, give --join localhost",
+            GossipConfig.DEFAULT_PORT);
+      }
       PeerAddress address = PeerAddress.of(paceline.node().localMember().address());
       log.info(
           "no --join given; other agents find this one only with --join {} or 'paceline join {}'",

@@ -2,6 +2,7 @@ package io.paceline.sidecar.options;
 
 import io.paceline.Paceline;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Rights;
 import io.paceline.http.checks.CheckTargets;
@@ -63,6 +64,9 @@ public final class AgentOptions {
   private static final String API_PORT = "KUBERNETES_SERVICE_PORT";
   private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
+  /** Keeps the HTTP ports, from 8500, below the DNS ports, from 8600. */
+  private static final int AGENTS_PER_HOST_MAX = Settings.DNS_PORT - AgentSettings.HTTP_PORT;
+
   @Option(
       names = {"-h", "--help", AgentHelp.HELP_ALL},
       usageHelp = true)
@@ -95,7 +99,26 @@ public final class AgentOptions {
     if (!values.has(Settings.NODE)) {
       values.set(Settings.NODE, hostName());
     }
+    for (Setting<String> address : List.of(Settings.DNS, AgentSettings.HTTP)) {
+      if (!inEffect.containsKey(address) && joinsOnlyLoopback()) {
+        values.setPortCount(address, AGENTS_PER_HOST_MAX);
+      }
+    }
     return sources;
+  }
+
+  /**
+   * Returns whether the seeds say that the cluster is on this machine, where its agents have to
+   * share the default ports. Any other agent fails if one of these is in use, because its clients
+   * would talk to the wrong process.
+   */
+  private boolean joinsOnlyLoopback() {
+    return values.has(Settings.JOIN) && !values.hasRemoteSeed();
+  }
+
+  /** Returns how many consecutive ports the HTTP server may try. */
+  public int httpPortCount() {
+    return values.portCount(AgentSettings.HTTP);
   }
 
   /** The names of the options that the configuration file has changed since the start. */
@@ -161,13 +184,20 @@ public final class AgentOptions {
 
   /** Checks the settings of gossip, DNS and Consul, and returns their configurations. */
   public MemberConfig member() throws IOException {
-    return Resolver.resolve(values, new Customizations());
+    Customizations custom = new Customizations();
+    custom.gossip.add(this::asAgent);
+    return Resolver.resolve(values, custom);
+  }
+
+  /** Like any customization of gossip, this turns gossip on even if only Consul is configured. */
+  private GossipConfig.Builder asAgent(GossipConfig.Builder gossip) {
+    return gossip.agent(true).checkTargets(checkTargets()::admits);
   }
 
   /** Gossip, DNS and Consul, ready to be started. */
   public Paceline.Builder paceline() {
     return Paceline.builder(values)
-        .gossip(gossip -> gossip.agent(true).checkTargets(checkTargets()::admits))
+        .gossip(this::asAgent)
         .dns(dns -> dns.eventLoops(1))
         .shutdownHook(false); // whether a signal makes the agent leave is an option
   }

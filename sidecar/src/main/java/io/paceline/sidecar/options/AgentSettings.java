@@ -13,7 +13,6 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
@@ -198,11 +197,9 @@ public final class AgentSettings {
               "'json' writes one object per line, with the fields '@timestamp', '@level',"
                   + " '@module', '@message' and 'stacktrace'.");
 
-  /** The values of options that are not given. An agent always gossips and serves DNS. */
+  /** The values of options that are not given. An agent always serves DNS. */
   static final Map<Setting<?>, String> DEFAULTS =
       Map.of(
-          Settings.BIND,
-          "127.0.0.1:" + GossipConfig.DEFAULT_PORT,
           Settings.DNS,
           "127.0.0.1:" + Settings.DNS_PORT,
           HTTP,

@@ -36,7 +36,8 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
       Map<Setting<?>, List<String>> file =
           ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE));
       String bind = first(file, AgentSettings.HTTP).orElse(AgentSettings.HTTP_ADDRESS);
-      InetSocketAddress address = LocalAddress.parse(bind, AgentSettings.HTTP_PORT);
+      InetSocketAddress address =
+          LocalAddress.parse(bind, LocalAddress.loopback(AgentSettings.HTTP_PORT));
       if (address.getAddress().isAnyLocalAddress()) {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
       }

@@ -33,4 +33,24 @@ class AgentStartOrderTest {
   private static Agent start(int httpPort) throws Exception {
     return Agents.start("a", "--consul 127.0.0.1:1 --http 127.0.0.1:" + httpPort);
   }
+
+  @Test
+  void agents_that_join_loopback_take_the_next_free_ports() throws Exception {
+    // The label keeps the agents out of any cluster that runs on this machine.
+    String flags = "--cluster ports-test --join 127.0.0.1:1 --node ";
+    try (Agent first = Agent.start(Agents.options(flags + "first"));
+        Agent second = Agent.start(Agents.options(flags + "second"))) {
+      assertThat(second.gossipAddress()).isNotEqualTo(first.gossipAddress());
+      assertThat(second.dnsAddress().getPort())
+          .isBetween(8600, 8699)
+          .isNotEqualTo(first.dnsAddress().getPort());
+      assertThat(second.httpAddress().getPort())
+          .isBetween(8500, 8599)
+          .isNotEqualTo(first.httpAddress().getPort());
+
+      String takenPort = flags + "third --dns " + first.dnsAddress().getPort();
+      assertThatThrownBy(() -> Agent.start(Agents.options(takenPort)))
+          .isInstanceOf(BindException.class);
+    }
+  }
 }

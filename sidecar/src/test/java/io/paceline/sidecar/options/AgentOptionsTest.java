@@ -194,7 +194,7 @@ class AgentOptionsTest {
           --bind [::1/64]:1           | must not have bits set after its prefix
           --advertise 10.0.0.1:x      | --advertise: address "10.0.0.1:x" cannot be used
           --dns 127.0.0.1:70000       | --dns: address "127.0.0.1:70000" cannot be used
-          --http 8500                 | --http: address "8500" cannot be used: a port alone
+          --http 85000                | its port must be a number up to 65535
           --join a:x                  | --join: address "a:x" cannot be used
           --tag zork                  | --tag must be KEY=VALUE
           --tag =x                    | --tag must be KEY=VALUE
@@ -233,5 +233,49 @@ class AgentOptionsTest {
     assertThat(Agents.options(unit).restartGrace()).contains(Duration.ofSeconds(30));
     assertThat(Agents.options(unit + " --restart-grace 0s").restartGrace()).isEmpty();
     assertThat(Agents.options("--skip-leave-on-interrupt true").restartGrace()).isEmpty();
+  }
+
+  @Test
+  void a_bare_port_keeps_the_default_address() throws IOException {
+    AgentOptions options = Agents.options("--bind 1 --dns 2 --http 3 --metrics 4");
+    MemberConfig member = options.member();
+    assertThat(
+            List.of(
+                member.gossip().orElseThrow().bind(),
+                member.dns().orElseThrow().bind(),
+                options.httpAddress(),
+                options.metricsAddress().orElseThrow()))
+        .map(address -> PeerAddress.of(address).toString())
+        .containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4");
+    assertThat(config("--bind 127.0.0.2 --wan-bind 5").wan().bind())
+        .contains(new InetSocketAddress("127.0.0.2", 5));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 7946, true", "--bind 7947, 7947, false"})
+  void with_a_key_gossip_binds_all_addresses_as_in_the_library(
+      String flags, int port, boolean anyPort, @TempDir Path directory) throws IOException {
+    Path key = Files.createTempFile(directory, "key", "");
+    Files.writeString(key, "A".repeat(32));
+    AgentOptions options = Agents.flags(flags.isEmpty() ? new String[0] : flags.split(" "));
+    options.read(Map.of("PACELINE_KEY_FILE", key.toString(), "PACELINE_JOIN", "10.0.0.1"));
+
+    InetSocketAddress bind = options.member().gossip().orElseThrow().bind();
+    assertThat(bind.getAddress().isAnyLocalAddress()).isTrue();
+    assertThat(bind.getPort()).isEqualTo(port);
+    assertThat(options.member().anyPort()).isEqualTo(anyPort);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--join localhost, true",
+    "--join 127.0.0.1:7947 --join [::1], true",
+    "--join localhost --http 8500, false",
+    "--join localhost --join 10.0.0.1, false",
+    "--join localhost.example.net, false",
+    "'', false"
+  })
+  void only_a_default_port_in_a_cluster_on_one_machine_may_move(String flags, boolean moves) {
+    assertThat(Agents.options(flags).httpPortCount() > 1).isEqualTo(moves);
   }
 }

@@ -1,0 +1,38 @@
+package io.paceline.wiring;
+
+import io.paceline.catalog.ListenException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/**
+ * Starts a server on the first free port of a range. It binds each port instead of probing it, so
+ * processes that start at the same time cannot choose the same one.
+ */
+public final class PortRange {
+  /** Starts a server at an address, and leaves nothing behind if it fails. */
+  public interface Starter<T> {
+    T start(InetSocketAddress address) throws IOException;
+  }
+
+  private PortRange() {}
+
+  /**
+   * Tries {@code count} consecutive ports, beginning with that of {@code first}.
+   *
+   * @param protocol the listener that uses the range; a failure of another one is not retried
+   * @throws ListenException the failure of the last port, if none could be bound
+   */
+  public static <T> T listen(
+      ListenException.Protocol protocol, InetSocketAddress first, int count, Starter<T> starter)
+      throws IOException {
+    for (int i = 0; ; i++) {
+      try {
+        return starter.start(new InetSocketAddress(first.getAddress(), first.getPort() + i));
+      } catch (ListenException e) {
+        if (e.protocol() != protocol || i + 1 >= count) {
+          throw e;
+        }
+      }
+    }
+  }
+}
