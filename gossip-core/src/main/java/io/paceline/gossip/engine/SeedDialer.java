@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dials the addresses of seeds, and joins through them with a push/pull. A dial does not wait for
@@ -32,6 +33,9 @@ import java.util.function.Predicate;
  *       found alone twice. It is then the former member's successor under a new name. An empty
  *       push/pull reveals this: it gets a normal response, but discloses no member.
  * </ul>
+ *
+ * <p>A seed on loopback is exempt. No network reassigns that address, so the seed stands for
+ * whichever process has the port.
  */
 final class SeedDialer {
   /**
@@ -127,8 +131,20 @@ final class SeedDialer {
 
   /** Returns whether an alive member, or a suspect one, has the address. */
   boolean isAliveMember(PeerAddress address) {
-    SwimMember member = swim.memberAt(address);
+    SwimMember member = memberAt(address);
     return member != null && member.state().isUp();
+  }
+
+  /**
+   * Returns the member that an address leads to. A peer on this host that binds all addresses is
+   * reached on loopback, but advertises the same IP address as this node.
+   */
+  private @Nullable SwimMember memberAt(PeerAddress address) {
+    SwimMember member = swim.memberAt(address);
+    PeerAddress local = swim.local().address();
+    return member == null && address.ip().isLoopbackAddress() && address.port() != local.port()
+        ? swim.memberAt(new PeerAddress(local.ip(), address.port()))
+        : member;
   }
 
   /**
@@ -182,7 +198,7 @@ final class SeedDialer {
     target.dialed = true;
     target.dialedNanos = nowNanos;
     FormerMember former = serf.formerMemberAt(address);
-    if (former == null) {
+    if (former == null || address.ip().isLoopbackAddress()) {
       join(nowNanos, target);
     } else {
       verify(nowNanos, target, former, isIpAddress);
@@ -275,7 +291,7 @@ final class SeedDialer {
     if (target != null && target.joining > 0) {
       target.joining--;
       boolean stillAlone = error.isEmpty() && serf.membersUp() <= 1;
-      target.reached = error.isEmpty() && !stillAlone && swim.memberAt(address) == null;
+      target.reached = error.isEmpty() && !stillAlone && memberAt(address) == null;
       if (stillAlone) {
         finish(target, Finding.LOCAL, "no other member was found there");
       } else if (error.isEmpty()) {

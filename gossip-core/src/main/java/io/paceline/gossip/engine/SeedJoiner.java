@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many nodes
  * do not dial one seed at once.
  *
+ * <p>A seed on loopback that leads to no peer is also dialed every {@link #LOOPBACK_RETRY}. The
+ * program that restarts there is its own only seed, so it has to wait until a peer dials it.
+ *
  * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
  * as another cluster's. It keeps no node waiting, and is dialed again with the longer pauses.
  */
@@ -38,6 +41,8 @@ final class SeedJoiner {
 
   /** The first retry delay. It doubles each time, up to {@link #RETRY}. */
   private static final Duration FIRST_RETRY = RETRY.dividedBy(16);
+
+  private static final Duration LOOPBACK_RETRY = Duration.ofSeconds(1);
 
   /** The timeout of a lookup. */
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(60);
@@ -71,6 +76,7 @@ final class SeedJoiner {
   private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
   private boolean ticking;
+  private boolean pollingLoopback;
 
   SeedJoiner(SerfProtocol serf, SwimProtocol swim, RandomGenerator random, Outbox out) {
     this.serf = serf;
@@ -189,6 +195,28 @@ final class SeedJoiner {
         });
   }
 
+  private void scheduleLoopbackPoll(long nowNanos) {
+    pollingLoopback = true;
+    swim.timers().at(nowNanos + forClusterSize(LOOPBACK_RETRY.toNanos()), this::pollLoopback);
+  }
+
+  private void pollLoopback(long nowNanos) {
+    if (swim.isLeaving()) {
+      return;
+    }
+    scheduleLoopbackPoll(nowNanos);
+    for (Seed seed : seeds.values()) {
+      for (PeerAddress address : withoutLocal(seed.addresses)) {
+        if (address.ip().isLoopbackAddress()
+            && !listsLocal(seed)
+            && !dialer.isPeer(nowNanos, address)
+            && dialer.finding(address) != Finding.REJECTION) {
+          dialer.dial(nowNanos, address, /* isIpAddress= */ true, /* urgent= */ true, /* first= */ true);
+        }
+      }
+    }
+  }
+
   private boolean isDue(long nowNanos, Seed seed) {
     if (seed.resolving && nowNanos - seed.askedNanos < LOOKUP_MAX.toNanos()) {
       return false;
@@ -237,6 +265,9 @@ final class SeedJoiner {
       out.event(new EngineEvent.SeedIsLocal(name));
     } else {
       dial(nowNanos, name, seed, others);
+    }
+    if (!pollingLoopback && others.stream().anyMatch(address -> address.ip().isLoopbackAddress())) {
+      scheduleLoopbackPoll(nowNanos);
     }
     seed.trying &= others.stream().anyMatch(dialer::isAwaited);
   }

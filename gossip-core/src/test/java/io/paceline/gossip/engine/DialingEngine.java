@@ -126,6 +126,12 @@ final class DialingEngine implements Outbox {
     shown.put(address, List.of(node("a", address(1))));
   }
 
+  /** The process at one address also responds at another, which it does not advertise. */
+  void leadsTo(PeerAddress alias, PeerAddress advertised) {
+    up.put(alias, up.get(advertised));
+    shown.put(alias, shown.get(advertised));
+  }
+
   /** A process with another key runs there. */
   void hasOtherKey(PeerAddress address) {
     otherKey.add(address);

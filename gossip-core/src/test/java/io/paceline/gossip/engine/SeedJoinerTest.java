@@ -7,6 +7,8 @@ import io.paceline.gossip.engine.DialingEngine.Dial;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Promise;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joining and rejoining through seeds. */
 class SeedJoinerTest {
@@ -291,5 +295,30 @@ class SeedJoinerTest {
     a.appears("successor", SEED, "others");
     a.pass(Duration.ofSeconds(10));
     assertThat(a.knows("successor")).isTrue();
+  }
+
+  /** With a key, a member binds all addresses and advertises that of its host, here 10.0.0.1. */
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "10.0.0.1"})
+  void a_seed_on_loopback_that_restarts_under_another_name_is_joined_within_a_second(String ip)
+      throws UnknownHostException {
+    PeerAddress loopback = new PeerAddress(InetAddress.getByName("127.0.0.1"), 7000);
+    PeerAddress advertised = new PeerAddress(InetAddress.getByName(ip), 7000);
+    DialingEngine a = joining(1, loopback);
+    a.refuses(loopback);
+    for (String name : List.of("first", "second", "third")) {
+      a.appears(name, advertised);
+      a.leadsTo(loopback, advertised);
+      a.pass(Duration.ofMillis(1_010));
+      assertThat(a.knows(name)).as(name).isTrue();
+
+      a.dials.clear();
+      a.pass(Duration.ofSeconds(20));
+      assertThat(a.dials).isEmpty();
+
+      a.vanishes(loopback);
+      a.vanishes(advertised);
+      a.pass(Duration.ofSeconds(20));
+    }
   }
 }
