@@ -64,6 +64,41 @@ class EntryPointTest {
     }
   }
 
+  @Test
+  void a_timeout_names_the_port_that_refuses_connections() throws IOException {
+    String closed = "127.0.0.1:1";
+    assertTimeoutSays(member().join(closed), closed + ".*refused");
+    assertTimeoutSays(Paceline.builder().consul(closed), closed + ".*refused");
+    assertTimeoutSays(Paceline.builder().agent(closed), closed + ".*refused");
+  }
+
+  @Test
+  void a_timeout_names_a_wrong_key_and_does_not_suggest_a_bootstrap() throws IOException {
+    String key = "A".repeat(32);
+    try (Paceline plain = member().start();
+        Paceline encrypted = member().key(key).start()) {
+      String plainSeed = "127.0.0.1:" + plain.node().address().getPort();
+      String encryptedSeed = "127.0.0.1:" + encrypted.node().address().getPort();
+      String cause = "same key(?!.*bootstrap)";
+      assertTimeoutSays(member().join(plainSeed).key(key), cause);
+      assertTimeoutSays(member().join(encryptedSeed), cause);
+      assertTimeoutSays(member().join(encryptedSeed).key("B".repeat(32)), cause);
+    }
+  }
+
+  private static void assertTimeoutSays(Paceline.Builder builder, String pattern)
+      throws IOException {
+    try (Paceline paceline = builder.start()) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> paceline.service("web").await(Duration.ZERO))
+                      .isInstanceOf(TimeoutException.class)
+                      .hasMessageFindingMatch(pattern));
+    }
+  }
+
   private static boolean isUp(Paceline observer, String name) {
     return observer.catalog().snapshot().node(name).isPresent();
   }

@@ -108,6 +108,7 @@ final class BlockingQuery {
   private boolean sawFailure;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
+  private String lastError = "";
   private boolean doubtedByAgent; // since the last result
   private OptionalLong dataLostAt = OptionalLong.empty();
 
@@ -288,6 +289,7 @@ final class BlockingQuery {
    */
   long onFailure(ConsulException e) {
     failure = e.kind();
+    lastError = ServerMonitor.detail(e);
     sawFailure = true;
     doubtedByAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
@@ -349,7 +351,7 @@ final class BlockingQuery {
   Freshness freshness(long nowNanos) {
     String reason = failureReason();
     if (contact == null) {
-      return Cause.UNAVAILABLE.unknown(reason);
+      return Cause.UNAVAILABLE.unknown(reason + lastError);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
     if (doubtedByAgent) {

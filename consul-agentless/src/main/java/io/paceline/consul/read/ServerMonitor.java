@@ -10,6 +10,7 @@ import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.ratelimit.Backoff;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +53,7 @@ public final class ServerMonitor {
   private long recentFailureUntilNanos;
   private int failures;
   private String failureReason;
+  private String lastError = "";
 
   /** Selects a server. The listener is called after each round of probes. */
   public ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
@@ -100,6 +102,21 @@ public final class ServerMonitor {
   /** Returns why no server is known to be current. Servers deny a probe with an invalid token. */
   String failureReason() {
     return failureReason;
+  }
+
+  /** Like {@link #failureReason}, with the error of the last probe during an outage. */
+  String detailedFailureReason() {
+    return outage ? failureReason + lastError : failureReason;
+  }
+
+  /**
+   * Returns an error as a suffix for the reason of unknown data. A denial gets none, because its
+   * text describes the token, and DNS clients can read the reason.
+   */
+  static String detail(ConsulException e) {
+    return e.kind() == ConsulException.Kind.DENIED
+        ? ""
+        : ": " + DisplayText.excerpt(String.valueOf(e.getMessage()));
   }
 
   /** Returns whether a selected server failed or restarted within the last three intervals. */
@@ -237,6 +254,7 @@ public final class ServerMonitor {
                     LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE)))
         .recover(
             e -> {
+              lastError = detail(e);
               denied |= e.kind() == ConsulException.Kind.DENIED;
               log.debug(
                   "could not probe {} {}: {}", servers.kind().server(), server, e.getMessage());

@@ -24,9 +24,7 @@ public final class CatalogFreshness {
   /** Why the catalog is not current. */
   private enum Problem {
     JOINING(Cause.LOADING, "joining the cluster"),
-    NOT_JOINED(
-        Cause.UNAVAILABLE,
-        "no seed or former peer has answered yet; if none runs, use `paceline bootstrap`"),
+    NOT_JOINED(Cause.UNAVAILABLE, "this member has not joined its cluster yet"),
     CATCHING_UP(Cause.LOADING, "loading the catalog from peers"),
     PEERS_IN_DOUBT(Cause.UNAVAILABLE, "the peers of this member have no current catalog either"),
     ISOLATED(
@@ -156,7 +154,8 @@ public final class CatalogFreshness {
               ? problem.cause.stale(since, problem.reason)
               : problem.cause.partial(since, problem.reason));
     } else {
-      catalog.freshness(problem.cause.unknown(problem.reason));
+      String detail = problem == Problem.NOT_JOINED ? search.diagnosis() : "";
+      catalog.freshness(problem.cause.unknown(problem.reason + detail));
     }
   }
 }

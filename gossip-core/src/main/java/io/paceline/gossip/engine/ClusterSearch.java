@@ -1,6 +1,7 @@
 package io.paceline.gossip.engine;
 
 import java.time.Duration;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether a node that starts is still looking for its cluster (rule F3).
@@ -60,6 +61,15 @@ final class ClusterSearch {
    */
   boolean isLong(long nowNanos) {
     return nowNanos - sinceNanos >= LONG.toNanos();
+  }
+
+  /**
+   * Returns the errors of the seeds, as clauses to append to a message. It suggests a bootstrap
+   * only if no process runs at a seed, because that would otherwise start a second cluster.
+   */
+  String diagnosis() {
+    return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())
+        + (seeds.isAnyRejecting() ? "" : "; if no other member runs, use `paceline bootstrap`");
   }
 
   void end() {

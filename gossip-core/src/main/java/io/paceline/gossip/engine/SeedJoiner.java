@@ -6,6 +6,7 @@ import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.ratelimit.Backoff;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +50,7 @@ final class SeedJoiner {
 
   private static final int ADDRESSES_MAX = 1024;
   private static final int DIALS_MAX = 16;
+  private static final int FAILURES_MAX = 3;
 
   /** One seed as the user named it. */
   private static final class Seed {
@@ -58,6 +60,9 @@ final class SeedJoiner {
 
     /** Whether the attempt that {@link #join} began has no result yet. */
     boolean trying;
+
+    /** Why the last attempt failed; empty if it did not. */
+    String failure = "";
 
     long askedNanos;
     long resolvedNanos;
@@ -108,6 +113,15 @@ final class SeedJoiner {
   /** Returns whether an attempt that {@link #join} began has no result yet. */
   boolean isTrying() {
     return seeds.values().stream().anyMatch(seed -> seed.trying);
+  }
+
+  /** Returns why the first few of the failing seeds could not be joined. */
+  List<String> failures() {
+    return seeds.values().stream()
+        .map(seed -> seed.failure)
+        .filter(failure -> !failure.isEmpty())
+        .limit(FAILURES_MAX)
+        .toList();
   }
 
   /** Returns whether a seed has an address that leads to a peer. */
@@ -211,7 +225,8 @@ final class SeedJoiner {
             && !listsLocal(seed)
             && !dialer.isPeer(nowNanos, address)
             && dialer.finding(address) != Finding.REJECTION) {
-          dialer.dial(nowNanos, address, /* isIpAddress= */ true, /* urgent= */ true, /* first= */ true);
+          dialer.dial(
+              nowNanos, address, /* isIpAddress= */ true, /* urgent= */ true, /* first= */ true);
         }
       }
     }
@@ -251,6 +266,7 @@ final class SeedJoiner {
     seed.resolvedNanos = nowNanos;
     if (addresses.isEmpty()) {
       seed.trying = false;
+      seed.failure = "could not resolve seed " + DisplayText.excerpt(name);
       out.event(new EngineEvent.SeedUnresolved(name));
       return;
     }
@@ -262,6 +278,7 @@ final class SeedJoiner {
     }
     List<PeerAddress> others = withoutLocal(seed.addresses);
     if (others.isEmpty()) {
+      seed.failure = "";
       out.event(new EngineEvent.SeedIsLocal(name));
     } else {
       dial(nowNanos, name, seed, others);
@@ -308,6 +325,10 @@ final class SeedJoiner {
           if (seed.addresses.contains(address)) {
             int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
             seed.trying &= pending > 0;
+            seed.failure =
+                error.isEmpty()
+                    ? ""
+                    : "could not join " + address + ": " + DisplayText.excerpt(error);
             out.event(new EngineEvent.SeedTried(name, address, error, pending));
           }
         });

@@ -32,7 +32,10 @@ class MetricsApiTest {
   void an_agent_that_has_reached_no_seed_is_not_ready() throws IOException {
     try (GossipNode node = node(0, 1)) {
       assertThat(readiness(node)).isEqualTo(503);
-      await().until(() -> get(node, "/readyz", "*/*").body().utf8().startsWith("no seed"));
+      await()
+          .until(
+              () ->
+                  get(node, "/readyz", "*/*").body().utf8().contains("could not join 127.0.0.1:1"));
     }
   }
 
