@@ -92,7 +92,7 @@ final class OpenRegistrations {
 
   /**
    * Returns an unused ID. IDs are numbered instead of derived from the port, so that after a
-   * restart on other ports, the new instances replace those that the data directory has restored.
+   * restart on other ports, the new instances replace those that a crash has left in Consul.
    */
   private String freeId(String service) {
     String id = service;

@@ -1,6 +1,5 @@
 package io.paceline;
 
-import io.paceline.wiring.PortRange;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ListenException;
@@ -48,6 +47,7 @@ import io.paceline.validation.RequiredLibraries;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceSource;
 import io.paceline.wiring.Parts;
+import io.paceline.wiring.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -137,7 +137,9 @@ public final class Paceline implements AutoCloseable {
       catalog = shownCatalog();
       registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
       dns =
-          settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get(), dnsPorts));
+          settings.dns().isEmpty()
+              ? Optional.empty()
+              : Optional.of(startDns(settings.dns().get(), dnsPorts));
     } catch (IOException | RuntimeException | LinkageError e) {
       parts.close();
       node.ifPresent(GossipNode::abort);
@@ -215,7 +217,12 @@ public final class Paceline implements AutoCloseable {
   private DnsServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
-    return servers.add(PortRange.listen(ListenException.Protocol.DNS, config.bind(), ports, address -> DnsServer.start(own.bind(address).build(), catalog, registry())));
+    return servers.add(
+        PortRange.listen(
+            ListenException.Protocol.DNS,
+            config.bind(),
+            ports,
+            address -> DnsServer.start(own.bind(address).build(), catalog, registry())));
   }
 
   /**
@@ -511,9 +518,9 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for the default address, or {@code :PORT} for all
-     * addresses. An interface or a CIDR block may stand for the address; port 0 selects a free
-     * port.
+     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for the
+     * default address, or {@code :PORT} for all addresses. An interface or a CIDR block may stand
+     * for the address; port 0 selects a free port.
      *
      * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
      * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
@@ -571,8 +578,9 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the directory in which registrations, known peers and rotated keys survive a restart. It
-     * is created if necessary. Default: nothing is stored.
+     * Sets the directory in which known peers and rotated keys survive a restart. The application's
+     * registrations do not: they end with its process. The directory is created if necessary.
+     * Default: nothing is stored.
      */
     public Builder dataDir(Path directory) {
       return set(Settings.DATA_DIR, directory);
@@ -1032,7 +1040,8 @@ public final class Paceline implements AutoCloseable {
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();
-      return new Paceline(Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook);
+      return new Paceline(
+          Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook);
     }
 
     /**

@@ -40,10 +40,11 @@ class ServiceRegistrationTest {
   }
 
   @Test
-  void after_a_restart_on_other_ports_no_stored_instance_remains(@TempDir Path directory)
+  void registrations_end_with_the_process_despite_a_data_directory(@TempDir Path directory)
       throws IOException {
     for (int port : List.of(9010, 9020)) {
       try (Paceline run = member().dataDir(directory).start()) {
+        assertThat(run.registry().registrations()).isEmpty();
         run.register("web", port);
         run.register("web", port + 1);
         assertThat(ports(run)).containsExactly(port, port + 1);

@@ -581,8 +581,8 @@ public abstract class GossipConfig {
     /**
      * Sets whether the node's services run in other processes, and therefore outlive this one. If
      * so, peers keep the services until they declare the node dead, so a quick restart leaves no
-     * gap. Otherwise peers hide them within milliseconds after this process has died. Default:
-     * false.
+     * gap. Otherwise peers hide them within milliseconds after this process has died, and the data
+     * directory does not keep them. Default: false.
      */
     public abstract Builder agent(boolean value);
 

@@ -205,7 +205,7 @@ public final class GossipNode implements AutoCloseable {
         .requireEpoll()
         .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
     config.requireReachableSeeds();
-    NodeStore store = NodeStore.open(config.name(), config.dataDirectory());
+    NodeStore store = NodeStore.open(config.name(), config.dataDirectory(), config.agent());
     try {
       return OwnedThreads.startAside(() -> new GossipNode(config, store));
     } catch (IOException | RuntimeException e) {

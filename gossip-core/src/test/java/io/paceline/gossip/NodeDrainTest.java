@@ -127,13 +127,13 @@ final class NodeDrainTest {
   @Test
   void the_drain_of_all_services_covers_later_ones_and_ends_with_the_process(@TempDir Path data)
       throws IOException {
-    GossipNode first = start(config("owner").dataDirectory(data));
+    GossipNode first = start(config("owner").agent(true).dataDirectory(data));
     first.registry().drainAll().join();
     first.registry().register(WEB).join();
     assertThat(drains(first.catalog().snapshot())).isTrue();
     first.close();
 
-    GossipNode second = start(config("owner").dataDirectory(data));
+    GossipNode second = start(config("owner").agent(true).dataDirectory(data));
 
     assertThat(second.catalog().lookup("web").entries()).hasSize(1);
     assertThat(drains(second.catalog().snapshot())).isFalse();

@@ -22,7 +22,6 @@ import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.gossip.wan.WanConfig;
 import io.paceline.secrets.KeyFile;
 import io.paceline.seeds.SeedSyntax;
 import io.paceline.validation.Arguments;
@@ -120,8 +119,9 @@ public final class Settings {
   public static final Setting<Path> DATA_DIR =
       cluster("data-dir", DIRECTORY, "directory for the state that survives a restart")
           .details(
-              "The member stores its registrations with their checks, the known peers and"
-                  + " datacenters, and the gossip keys there. Without a directory, nothing survives"
+              "The member stores the known peers and datacenters and the gossip keys there."
+                  + " An agent also stores its registrations with their checks; those of an"
+                  + " application end with its process. Without a directory, nothing survives"
                   + " a restart. Only one member at a time can use a directory.")
           .sets((to, directory) -> to.gossip.dataDirectory(directory));
 
@@ -196,7 +196,9 @@ public final class Settings {
       add("DNS", "dns", ADDRESS, "address for DNS, over UDP and TCP")
           .details("The default port is 8600.")
           .byDefault("off")
-          .sets((to, address) -> to.dns.bind(LocalAddress.parse(address, LocalAddress.loopback(DNS_PORT))));
+          .sets(
+              (to, address) ->
+                  to.dns.bind(LocalAddress.parse(address, LocalAddress.loopback(DNS_PORT))));
 
   public static final Setting<String> DNS_TLS =
       dns("dns-tls", ADDRESS, "address for DNS over TLS")

@@ -30,10 +30,11 @@ import java.util.function.UnaryOperator;
  * be stored. No member sees any part of a failed change. When the future succeeds, every reader at
  * this node sees the change. Changes are applied in call order.
  *
- * <p>A data directory stores services, checks, their last results, maintenance and drain. After a
- * restart, each check runs immediately, and keeps its last status unless that has expired. A TTL
- * and {@link HealthCheck#deregisterAfter} also run while the process is down. A callback cannot be
- * stored, so its service is critical until it is registered again.
+ * <p>An application's registrations end with its process. An agent's data directory stores
+ * services, checks, their last results, maintenance and drain. After a restart, each check runs
+ * immediately, and keeps its last status unless that has expired. A TTL and {@link
+ * HealthCheck#deregisterAfter} also run while the process is down. A callback cannot be stored, so
+ * its service is critical until it is registered again.
  */
 public interface ServiceRegistry {
   /**

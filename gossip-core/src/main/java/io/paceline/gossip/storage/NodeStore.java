@@ -33,6 +33,7 @@ public final class NodeStore implements AutoCloseable {
   private record ClusterView(List<Member> members, boolean current) {}
 
   private final String nodeName;
+  private final boolean agent;
   private final @Nullable DataDirectory directory;
   private final OwnedThreads writerThread;
   private final LoggingScheduler writer;
@@ -46,9 +47,11 @@ public final class NodeStore implements AutoCloseable {
   private volatile boolean gossiping;
   private volatile int membersWritten;
   private volatile boolean left;
+  private volatile boolean mayHaveRegistrations;
   private final RememberedPeers peers = new RememberedPeers(); // guarded by itself
 
-  private NodeStore(String nodeName, @Nullable DataDirectory directory) {
+  private NodeStore(String nodeName, @Nullable DataDirectory directory, boolean agent) {
+    this.agent = agent;
     this.nodeName = nodeName;
     this.directory = directory;
     this.writerThread = new OwnedThreads("paceline-" + nodeName + "-files");
@@ -62,7 +65,8 @@ public final class NodeStore implements AutoCloseable {
         new LatestWriter(writer, "the datacenters", () -> 0, this::writeDatacenters);
   }
 
-  public static NodeStore open(String nodeName, Optional<Path> directory) throws IOException {
+  public static NodeStore open(String nodeName, Optional<Path> directory, boolean agent)
+      throws IOException {
     @Nullable DataDirectory opened =
         directory.isPresent() ? DataDirectory.open(directory.get()) : null;
     if (opened != null) {
@@ -73,7 +77,7 @@ public final class NodeStore implements AutoCloseable {
         throw e;
       }
     }
-    return new NodeStore(nodeName, opened);
+    return new NodeStore(nodeName, opened, agent);
   }
 
   public long lastEpoch() throws IOException {
@@ -81,7 +85,10 @@ public final class NodeStore implements AutoCloseable {
   }
 
   public Map<String, StoredService> lastRegistrations() throws IOException {
-    return directory == null ? Map.of() : directory.registrations(nodeName);
+    Map<String, StoredService> stored =
+        directory == null ? Map.of() : directory.registrations(nodeName);
+    mayHaveRegistrations = agent || !stored.isEmpty();
+    return stored;
   }
 
   /** Returns what the previous run knew of its pool's state and of linked datacenters. */
@@ -126,7 +133,7 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Writes the services of this node.
+   * Writes those services of this node that outlive its process.
    *
    * @return completes when the write is durable; on failure, the previous content remains
    */
@@ -135,7 +142,12 @@ public final class NodeStore implements AutoCloseable {
     if (kept == null) {
       return CompletableFuture.completedFuture(null);
     }
-    Collection<StoredService> services = current.get();
+    Collection<StoredService> services =
+        current.get().stream().filter(this::outlivesProcess).toList();
+    if (services.isEmpty() && !mayHaveRegistrations) {
+      return CompletableFuture.completedFuture(null); // an application need not wait for the disk
+    }
+    mayHaveRegistrations = true;
     CompletableFuture<Void> written = new CompletableFuture<>();
     try {
       writer.execute(
@@ -153,6 +165,17 @@ public final class NodeStore implements AutoCloseable {
       written.completeExceptionally(new IllegalStateException("the node is closed", e));
     }
     return written;
+  }
+
+  /**
+   * An agent's services run in other processes. What an application registers, in Java or through
+   * an embedded Consul API, ends with it, and its next run may have other services or ports.
+   */
+  private boolean outlivesProcess(StoredService service) {
+    return switch (service.origin().kind()) {
+      case JAVA, HTTP -> agent;
+      case FILE, POD, DNS_UPDATE, MDNS -> true;
+    };
   }
 
   private static IOException notStored(IOException e) {

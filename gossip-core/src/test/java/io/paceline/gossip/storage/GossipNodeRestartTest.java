@@ -32,10 +32,10 @@ final class GossipNodeRestartTest {
   }
 
   @Test
-  void a_node_with_a_data_directory_rejoins_with_its_services_after_a_crash(@TempDir Path folder)
+  void an_agent_with_a_data_directory_rejoins_with_its_services_after_a_crash(@TempDir Path folder)
       throws IOException {
     GossipNode a = nodes.start(config("a"));
-    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
+    GossipConfig.Builder remembering = config("b").agent(true).dataDirectory(folder.resolve("b"));
     GossipNode first = nodes.start(remembering, a);
     first.registry().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");

@@ -7,13 +7,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts an {@link EmbeddedMember}, and asks it to call the Java API. */
 final class EmbeddedDaemon implements MemberDaemon {
   private final Path jar;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
+
+  // An application's registrations end with its process, so each run makes them again.
+  private final Map<String, Deployment> deployments = new ConcurrentHashMap<>();
+  private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
   /**
    * @param jar the agent's, which contains all libraries
@@ -32,7 +38,9 @@ final class EmbeddedDaemon implements MemberDaemon {
       String[] parts = option.substring("--".length()).split("=", 2);
       variables.put("PACELINE_" + parts[0].toUpperCase(Locale.ROOT).replace('-', '_'), parts[1]);
     }
-    var settings = new EmbeddedMember.Settings(http.port(), variables);
+    var settings =
+        new EmbeddedMember.Settings(
+            http.port(), variables, List.copyOf(deployments.values()), List.copyOf(drained));
     String ownClasses =
         EmbeddedMember.class.getProtectionDomain().getCodeSource().getLocation().getPath();
     return MemberDaemon.java(
@@ -70,6 +78,8 @@ final class EmbeddedDaemon implements MemberDaemon {
   @Override
   public void register(Deployment deployment) throws IOException {
     http.put("/register", deployment).ok();
+    deployments.put(deployment.id(), deployment);
+    drained.remove(deployment.id());
   }
 
   @Override
@@ -80,11 +90,14 @@ final class EmbeddedDaemon implements MemberDaemon {
   @Override
   public void drain(Deployment deployment) throws IOException {
     http.put("/drain", deployment.id()).ok();
+    drained.add(deployment.id());
   }
 
   @Override
   public void deregister(Deployment deployment) throws IOException {
     http.put("/deregister", deployment.id()).ok();
+    deployments.remove(deployment.id());
+    drained.remove(deployment.id());
   }
 
   @Override

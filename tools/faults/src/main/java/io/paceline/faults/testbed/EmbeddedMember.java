@@ -39,15 +39,28 @@ public final class EmbeddedMember {
   /** Longer than any fault, so that a drain ends only when the application ends it. */
   private static final Duration DRAIN_TIME = Duration.ofMinutes(10);
 
-  /** The one argument of the program, as JSON. */
-  record Settings(int port, Map<String, String> variables) {}
+  /**
+   * The one argument of the program, as JSON. It includes what to register and drain at startup.
+   */
+  record Settings(
+      int port,
+      Map<String, String> variables,
+      List<Deployment> deployments,
+      List<String> drained) {}
 
   private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
   private final Paceline paceline;
   private final HttpServer server;
 
   private EmbeddedMember(Settings settings) throws IOException {
-    paceline = Paceline.builder().environment(settings.variables()).start();
+    paceline = Paceline.builder().environment(settings.variables()).prepare();
+    for (Deployment deployment : settings.deployments()) {
+      register(deployment);
+      if (settings.drained().contains(deployment.id())) {
+        paceline.registry().drain(deployment.id(), DRAIN_TIME).join();
+      }
+    }
+    paceline.activate();
     server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port()), 0);
