@@ -17,8 +17,7 @@ import java.util.function.Consumer;
  * service types from the link into the catalog. Instances that a member of the cluster has
  * published are not imported.
  *
- * <p>It runs on one daemon thread. JmDNS, which adds a second thread, is started only if a type is
- * browsed. Thread-safe.
+ * <p>It runs on one daemon thread. Thread-safe.
  */
 public final class MdnsBridge implements AutoCloseable {
   private final MdnsDriver driver;
@@ -81,7 +80,7 @@ public final class MdnsBridge implements AutoCloseable {
 
   /**
    * Sends goodbye packets for published instances and deregisters imported ones. Blocks until the
-   * bridge's threads have ended. Idempotent.
+   * bridge's thread has ended. Idempotent.
    */
   @Override
   public void close() {

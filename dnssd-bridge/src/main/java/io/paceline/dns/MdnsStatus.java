@@ -18,8 +18,7 @@ public abstract class MdnsStatus {
         driver.rejected(),
         driver.imported(),
         driver.dropped(),
-        driver.overflows(),
-        driver.restarts());
+        driver.overflows());
   }
 
   /** Returns this host's name on the link, or empty until probing has succeeded. */
@@ -40,11 +39,6 @@ public abstract class MdnsStatus {
    */
   public abstract long dropped();
 
-  /**
-   * Returns how many responses and records the browser dropped because its queue or cache was full.
-   */
+  /** Returns how many records the browser dropped because its cache was full. */
   public abstract long overflows();
-
-  /** Returns how often the browser was restarted. */
-  public abstract long restarts();
 }

@@ -17,7 +17,7 @@ final class DnsArchitectureTest {
   static final ArchRule onlyBrowsingUsesJmdns =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Browser|BrowserCache|QueryWriter)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.jmdns..");

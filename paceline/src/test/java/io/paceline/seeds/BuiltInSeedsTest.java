@@ -10,6 +10,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +27,6 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,7 +142,7 @@ class BuiltInSeedsTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX) // its loopback interface carries multicast
+  @Interop // needs port 5353, and multicast on Linux's loopback interface
   void clusters_with_different_keys_on_one_link_stay_apart_without_warnings() throws IOException {
     PrintStream stderr = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();

@@ -1,6 +1,5 @@
 package io.paceline.dns.mdns;
 
-import static java.util.stream.Collectors.groupingBy;
 import static javax.jmdns.impl.constants.DNSRecordType.TYPE_A;
 import static javax.jmdns.impl.constants.DNSRecordType.TYPE_AAAA;
 import static javax.jmdns.impl.constants.DNSRecordType.TYPE_PTR;
@@ -9,10 +8,12 @@ import static javax.jmdns.impl.constants.DNSRecordType.TYPE_TXT;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.TxtAttributes;
+import io.paceline.dns.mdns.BrowserCache.Key;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.TxtRecords;
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import javax.jmdns.impl.DNSIncoming;
 import javax.jmdns.impl.DNSQuestion;
 import javax.jmdns.impl.DNSRecord;
 import javax.jmdns.impl.constants.DNSRecordClass;
@@ -36,11 +38,11 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
 /**
- * Browses service types on one link with JmDNS. Each {@link #scan} derives the instances from the
- * records that JmDNS has cached now, and queries those that are missing or expire soon (RFC 6762
+ * Browses service types on one link, with JmDNS as the codec. Each {@link #scan} derives the
+ * instances from the cached records, and queries those that are missing or expire soon (RFC 6762
  * section 5.2). Times are in milliseconds. Not thread-safe.
  */
-final class Browser implements AutoCloseable {
+final class Browser {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
   /** The limit on instances, because any host on a link can announce any number of them. */
@@ -68,9 +70,6 @@ final class Browser implements AutoCloseable {
   record Scan(
       List<DiscoveredInstance> instances, boolean complete, List<DiscoveredInstance> beyondLimit) {}
 
-  /** The name and type of an RRset or a question. */
-  private record Key(String name, DNSRecordType type) {}
-
   /** An instance with the records that it depends on, the pointer first. */
   private record Resolved(DiscoveredInstance instance, List<DNSRecord> records) {}
 
@@ -80,10 +79,6 @@ final class Browser implements AutoCloseable {
   private final LongSupplier wallClock;
   private final BrowserCache cache;
   private final QuerySchedule<Key> schedule = new QuerySchedule<>();
-
-  private @Nullable SilentJmdns jmdns;
-  private long restarts;
-  private long droppedPackets;
 
   /** The interface's latest addresses. They are kept while the interface is down. */
   private List<LinkAddress> subnets = List.of();
@@ -113,11 +108,14 @@ final class Browser implements AutoCloseable {
     // Section 11: routers do not forward the group, but any host can send to our address.
     boolean onLink = !from.direct() || (from.isInSubnet() && now <= unicastUntil);
     boolean response = message.isStandard() && message.has(MdnsMessage.RESPONSE);
-    if (jmdns == null || !onLink || !response || from.isLegacy() || !isRelevant(message)) {
+    if (!onLink || !response || from.isLegacy() || !isRelevant(message)) {
       return false;
     }
-    if (!jmdns.offer(packet)) {
-      droppedPackets++;
+    var datagram = new DatagramPacket(packet, packet.length, from.address());
+    try {
+      cache.apply(new DNSIncoming(datagram).getAllAnswers());
+    } catch (IOException | RuntimeException e) { // JmDNS throws either for unusual names
+      log.debug("could not decode an mDNS response from {}", from.address(), e);
     }
     return true;
   }
@@ -132,20 +130,16 @@ final class Browser implements AutoCloseable {
    * Reads the cache and sends the queries that are due.
    *
    * @param link the interface's addresses; empty while it is down
-   * @throws IOException if JmDNS cannot start; the next scan tries again
    */
-  Scan scan(long now, List<LinkAddress> link) throws IOException {
-    boolean idle = runningJmdns().isIdle();
+  Scan scan(long now, List<LinkAddress> link) {
     follow(now, link);
-    complete |= idle && now >= completeAt;
+    complete |= now >= completeAt;
 
     long wallMillis = wallClock.getAsLong();
-    Map<Key, List<DNSRecord>> records =
-        cache.evict(record -> record.isExpired(wallMillis)).stream()
-            .collect(groupingBy(r -> new Key(BrowserCache.nameOf(r), r.getRecordType())));
+    cache.expire(wallMillis);
     Set<Key> open = new LinkedHashSet<>();
     types.forEach(type -> open.add(new Key(type, TYPE_PTR)));
-    List<DiscoveredInstance> beyondLimit = accept(resolveAll(records, open));
+    List<DiscoveredInstance> beyondLimit = accept(resolveAll(open));
     if (cache.isFull()) {
       evictUnused();
     }
@@ -157,31 +151,9 @@ final class Browser implements AutoCloseable {
     return new Scan(instances, complete && instances.size() < INSTANCES_MAX, beyondLimit);
   }
 
-  /** Returns how often JmDNS was replaced. */
-  long restarts() {
-    return restarts;
-  }
-
-  /** Returns how many responses and records were dropped at a limit. */
+  /** Returns how many records were dropped because the cache was full. */
   long overflows() {
-    return droppedPackets + cache.rejected();
-  }
-
-  /** Returns whether the next scan shows all responses so far. */
-  boolean isIdle() {
-    return jmdns == null || jmdns.isIdle();
-  }
-
-  private SilentJmdns runningJmdns() throws IOException {
-    if (jmdns != null && jmdns.hasFailed()) {
-      log.warn("the mDNS browser failed; restarting it");
-      restarts++;
-      close();
-    }
-    if (jmdns == null) {
-      jmdns = new SilentJmdns(cache);
-    }
-    return jmdns;
+    return cache.rejected();
   }
 
   private void follow(long now, List<LinkAddress> link) {
@@ -203,11 +175,11 @@ final class Browser implements AutoCloseable {
    * Returns the instances by their lower-case ID, and adds the questions for missing records to
    * {@code open}.
    */
-  private Map<String, Resolved> resolveAll(Map<Key, List<DNSRecord>> records, Set<Key> open) {
+  private Map<String, Resolved> resolveAll(Set<Key> open) {
     Map<String, Resolved> all = new LinkedHashMap<>();
     for (String type : types) {
-      for (DNSRecord pointer : records.getOrDefault(new Key(type, TYPE_PTR), List.of())) {
-        Resolved one = resolve(type, pointer, records, open);
+      for (DNSRecord pointer : cache.get(new Key(type, TYPE_PTR))) {
+        Resolved one = resolve(type, pointer, open);
         if (one != null) {
           all.putIfAbsent(one.instance.id().toLowerCase(Locale.ROOT), one);
         }
@@ -216,15 +188,14 @@ final class Browser implements AutoCloseable {
     return all;
   }
 
-  private @Nullable Resolved resolve(
-      String type, DNSRecord pointer, Map<Key, List<DNSRecord>> records, Set<Key> open) {
+  private @Nullable Resolved resolve(String type, DNSRecord pointer, Set<Key> open) {
     String label = label(type, ((DNSRecord.Pointer) pointer).getAlias());
     if (label == null) {
       return null;
     }
     String name = label.toLowerCase(Locale.ROOT) + "." + type;
-    DNSRecord service = latest(records.get(new Key(name, TYPE_SRV)));
-    DNSRecord text = latest(records.get(new Key(name, TYPE_TXT)));
+    DNSRecord service = latest(cache.get(new Key(name, TYPE_SRV)));
+    DNSRecord text = latest(cache.get(new Key(name, TYPE_TXT)));
     if (text == null) {
       open.add(new Key(fullName(label, type), TYPE_TXT));
     }
@@ -240,7 +211,7 @@ final class Browser implements AutoCloseable {
     List<Key> addressKeys = List.of(new Key(host, TYPE_A), new Key(host, TYPE_AAAA));
     Map<InetAddress, DNSRecord> addresses = new HashMap<>();
     for (Key key : addressKeys) {
-      for (DNSRecord record : records.getOrDefault(key, List.of())) {
+      for (DNSRecord record : cache.get(key)) {
         for (InetAddress address : record.getServiceInfo().getInetAddresses()) {
           addresses.put(address, record);
         }
@@ -285,17 +256,13 @@ final class Browser implements AutoCloseable {
    * Returns the newest record of a set. A replaced record stays in the cache for another second
    * (section 10.2).
    */
-  private static @Nullable DNSRecord latest(@Nullable List<DNSRecord> set) {
-    return set == null
+  private @Nullable DNSRecord latest(List<DNSRecord> set) {
+    return set.isEmpty()
         ? null
         : Collections.max(
             set,
-            Comparator.comparing((DNSRecord record) -> !isEnding(record))
+            Comparator.comparing((DNSRecord record) -> !cache.isEnding(record))
                 .thenComparingLong(DNSRecord::getCreated));
-  }
-
-  private static boolean isEnding(DNSRecord record) {
-    return record.getTTL() <= 1;
   }
 
   /** Keeps the known instances before new ones, and returns those that exceed the limit. */
@@ -338,9 +305,10 @@ final class Browser implements AutoCloseable {
     Set<DNSRecord> expiring = Collections.newSetFromMap(new IdentityHashMap<>());
     List<Resolved> known = new ArrayList<>();
     for (Resolved one : resolved.values()) {
-      boolean fresh = !one.records.get(0).isStale(wallMillis) && !isEnding(one.records.get(0));
+      boolean fresh =
+          !one.records.get(0).isStale(wallMillis) && !cache.isEnding(one.records.get(0));
       for (DNSRecord record : one.records) {
-        if (!isEnding(record) && record.isStaleAndShouldBeRefreshed(wallMillis)) {
+        if (!cache.isEnding(record) && record.isStaleAndShouldBeRefreshed(wallMillis)) {
           expiring.add(record);
           questions.add(question(one.instance, record.getRecordType()));
           questions.add(question(one.instance, TYPE_PTR));
@@ -370,8 +338,8 @@ final class Browser implements AutoCloseable {
   private void send(Set<Key> questions, List<Resolved> known) {
     QueryWriter writer = new QueryWriter(outbox);
     questions.stream()
-        .sorted(Comparator.comparing(key -> key.type == TYPE_PTR))
-        .map(key -> DNSQuestion.newQuestion(key.name, key.type, DNSRecordClass.CLASS_IN, false))
+        .sorted(Comparator.comparing(key -> key.type() == TYPE_PTR))
+        .map(key -> DNSQuestion.newQuestion(key.name(), key.type(), DNSRecordClass.CLASS_IN, false))
         .forEach(writer::addQuestion);
     for (Resolved one : known) {
       String type = one.instance.type();
@@ -385,13 +353,5 @@ final class Browser implements AutoCloseable {
       }
     }
     writer.flush();
-  }
-
-  @Override
-  public void close() {
-    if (jmdns != null) {
-      jmdns.close();
-      jmdns = null;
-    }
   }
 }

@@ -1,25 +1,48 @@
 package io.paceline.dns.mdns;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import javax.jmdns.impl.DNSCache;
-import javax.jmdns.impl.DNSEntry;
 import javax.jmdns.impl.DNSRecord;
-import org.jspecify.annotations.Nullable;
+import javax.jmdns.impl.constants.DNSRecordType;
 
 /**
- * JmDNS's cache, restricted to a limited number of records of the browsed types and of their hosts.
- * Thread-safe.
+ * A bounded cache for the records of the browsed types and of their hosts (RFC 6762 section 10).
+ * Times are those of the wall clock, which JmDNS stamps its records with. Not thread-safe.
  */
-@SuppressWarnings("serial") // JmDNS's cache is a map, but is never serialized
-final class BrowserCache extends DNSCache {
+final class BrowserCache {
   /** The limit on records, which allows eight for each instance. */
   static final int RECORDS_MAX = 8 * Browser.INSTANCES_MAX;
 
+  /** How long a withdrawn record stays, and a new one is safe from a flush (10.1 and 10.2). */
+  private static final long GRACE_MILLIS = 1_000;
+
+  /** The name and type of an RRset or a question. */
+  record Key(String name, DNSRecordType type) {
+    static Key of(DNSRecord record) {
+      return new Key(record.getName().toLowerCase(Locale.ROOT), record.getRecordType());
+    }
+  }
+
   private final List<String> types;
+
+  /** The records of each RRset, by their data. */
+  private final Map<Key, Map<String, DNSRecord>> sets = new HashMap<>();
+
+  /** When a goodbye or a cache flush withdrew a record. */
+  private final IdentityHashMap<DNSRecord, Long> withdrawnAt = new IdentityHashMap<>();
+
   private final Set<String> hosts = new HashSet<>();
   private int records;
   private long rejected;
@@ -29,84 +52,132 @@ final class BrowserCache extends DNSCache {
     this.types = types;
   }
 
-  /** The record's name in lower case. JmDNS's own key drops underscores and dots of a label. */
-  static String nameOf(DNSEntry record) {
-    return record.getName().toLowerCase(Locale.ROOT);
-  }
-
   /** Returns the target of an SRV record in lower case. */
   static String hostOf(DNSRecord service) {
     return service.getServiceInfo().getServer().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Finds a record by its data too. JmDNS ignores the data, and would apply the goodbye for one
-   * address to another.
-   */
-  @Override
-  public @Nullable DNSEntry getDNSEntry(DNSEntry record) {
-    for (DNSEntry cached : getDNSEntryList(record.getKey())) {
-      if (cached.equals(record) && cached.getName().equalsIgnoreCase(record.getName())) {
-        return cached;
+  /** Returns the records of an RRset, whose name must be in lower case. */
+  List<DNSRecord> get(Key key) {
+    return List.copyOf(set(key).values());
+  }
+
+  private Map<String, DNSRecord> set(Key key) {
+    return sets.getOrDefault(key, Map.of());
+  }
+
+  /** Applies the records of one response. */
+  void apply(List<DNSRecord> response) {
+    // Addresses come last, because they are wanted only for the targets of SRV records.
+    List<DNSRecord> ordered = new ArrayList<>(response);
+    ordered.sort(Comparator.comparing(DNSRecord.Address.class::isInstance));
+    Set<Key> flushed = new HashSet<>();
+    for (DNSRecord record : ordered) {
+      Key key = Key.of(record);
+      if (!isWanted(key)) {
+        continue;
       }
+      if (record.getTTL() <= 0) {
+        withdraw(key, record);
+        continue;
+      }
+      if (record.isUnique() && flushed.add(key)) {
+        flush(key, record.getCreated());
+      }
+      put(key, record);
     }
-    return null;
   }
 
-  @Override
-  public synchronized boolean addDNSEntry(DNSEntry record) {
-    if (!isWanted(record)) {
-      return false;
-    }
-    if (isFull()) {
-      rejected++;
-      return false;
-    }
-    count(record);
-    return super.addDNSEntry(record);
-  }
-
-  /**
-   * Returns whether a record belongs to a browsed type or to one of its hosts. JmDNS adds the
-   * addresses of a response after its SRV records.
-   */
-  private boolean isWanted(DNSEntry record) {
-    String name = nameOf(record);
-    return switch (record.getRecordType()) {
-      case TYPE_PTR -> types.contains(name);
-      case TYPE_SRV, TYPE_TXT -> types.stream().anyMatch(type -> name.endsWith("." + type));
-      case TYPE_A, TYPE_AAAA -> hosts.contains(name);
+  private boolean isWanted(Key key) {
+    return switch (key.type) {
+      case TYPE_PTR -> types.contains(key.name);
+      case TYPE_SRV, TYPE_TXT -> types.stream().anyMatch(type -> key.name.endsWith("." + type));
+      case TYPE_A, TYPE_AAAA -> hosts.contains(key.name);
       default -> false;
     };
   }
 
-  private void count(DNSEntry record) {
-    records++;
-    if (record instanceof DNSRecord.Service service) {
-      hosts.add(hostOf(service));
+  private void withdraw(Key key, DNSRecord goodbye) {
+    DNSRecord cached = set(key).get(dataOf(goodbye));
+    if (cached != null) {
+      withdrawnAt.putIfAbsent(cached, goodbye.getCreated());
     }
   }
 
-  synchronized boolean isFull() {
+  private void flush(Key key, long now) {
+    for (DNSRecord cached : set(key).values()) {
+      if (now - cached.getCreated() > GRACE_MILLIS) {
+        withdrawnAt.putIfAbsent(cached, now);
+      }
+    }
+  }
+
+  private void put(Key key, DNSRecord record) {
+    String data = dataOf(record);
+    if (isFull() && !set(key).containsKey(data)) {
+      rejected++;
+      return;
+    }
+    DNSRecord replaced =
+        sets.computeIfAbsent(key, first -> new LinkedHashMap<>()).put(data, record);
+    if (replaced == null) {
+      count(record);
+    } else {
+      withdrawnAt.remove(replaced);
+    }
+  }
+
+  /** JmDNS's records are poor keys, because their hash code ignores the data. */
+  private static String dataOf(DNSRecord record) {
+    return switch (record.getRecordType()) {
+      case TYPE_PTR -> ((DNSRecord.Pointer) record).getAlias().toLowerCase(Locale.ROOT);
+      case TYPE_SRV -> {
+        var srv = (DNSRecord.Service) record;
+        yield srv.getPriority() + " " + srv.getWeight() + " " + srv.getPort() + " " + hostOf(srv);
+      }
+      case TYPE_TXT -> new String(record.getServiceInfo().getTextBytes(), ISO_8859_1);
+      default -> Arrays.toString(record.getServiceInfo().getInetAddresses());
+    };
+  }
+
+  private void count(DNSRecord record) {
+    records++;
+    if (record instanceof DNSRecord.Service) {
+      hosts.add(hostOf(record));
+    }
+  }
+
+  /** Returns whether a record is withdrawn, and stays only for its last second. */
+  boolean isEnding(DNSRecord record) {
+    return withdrawnAt.containsKey(record);
+  }
+
+  boolean isFull() {
     return records >= RECORDS_MAX;
   }
 
   /** Returns how many records were rejected because the cache was full. */
-  synchronized long rejected() {
+  long rejected() {
     return rejected;
   }
 
-  /** Removes the matching records, and returns the others. */
-  synchronized List<DNSRecord> evict(Predicate<DNSRecord> unwanted) {
-    List<DNSEntry> evicted =
-        allValues().stream().filter(r -> unwanted.test((DNSRecord) r)).toList();
-    evicted.forEach(this::removeDNSEntry);
-    List<DNSRecord> rest = allValues().stream().map(DNSRecord.class::cast).toList();
-    if (rest.size() != records) {
+  void expire(long now) {
+    evict(
+        record ->
+            record.isExpired(now) || now - withdrawnAt.getOrDefault(record, now) >= GRACE_MILLIS);
+  }
+
+  void evict(Predicate<DNSRecord> unwanted) {
+    boolean changed = false;
+    for (Map<String, DNSRecord> set : sets.values()) {
+      changed |= set.values().removeIf(unwanted);
+    }
+    if (changed) {
+      withdrawnAt.keySet().removeIf(unwanted);
+      sets.values().removeIf(Map::isEmpty);
       records = 0;
       hosts.clear();
-      rest.forEach(this::count);
+      sets.values().forEach(set -> set.values().forEach(this::count));
     }
-    return rest;
   }
 }

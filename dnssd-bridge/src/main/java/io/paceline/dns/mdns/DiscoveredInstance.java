@@ -39,7 +39,10 @@ record DiscoveredInstance(
   }
 
   private static boolean isUsable(InetAddress address, List<LinkAddress> link) {
-    if (address.isLoopbackAddress() || address.isMulticastAddress()) {
+    if (address.isLoopbackAddress()) { // only if the link is the loopback interface
+      return isOnLink(address, link);
+    }
+    if (address.isMulticastAddress()) {
       return false;
     }
     if (address instanceof Inet4Address) {

@@ -69,7 +69,6 @@ public final class MdnsDriver implements AutoCloseable {
   private volatile boolean closed;
   private volatile Map<String, String> rejected = Map.of();
   private volatile long overflows;
-  private volatile long restarts;
 
   // owned by the thread
   private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
@@ -146,14 +145,9 @@ public final class MdnsDriver implements AutoCloseable {
     return importer.status().dropped();
   }
 
-  /** Returns how many responses and records the browser dropped at a limit. */
+  /** Returns how many records the browser dropped at a limit. */
   public long overflows() {
     return overflows;
-  }
-
-  /** Returns how often JmDNS was replaced. */
-  public long restarts() {
-    return restarts;
   }
 
   private void onPacket(PacketSource from, MdnsMessage message, byte[] packet) {
@@ -193,7 +187,6 @@ public final class MdnsDriver implements AutoCloseable {
       links.forEach(MdnsLink::close);
       if (!config.browse().isEmpty()) {
         importer.close();
-        browser.close();
       }
     }
   }
@@ -228,19 +221,16 @@ public final class MdnsDriver implements AutoCloseable {
     try {
       hostName().ifPresent(importer::onOwnHost);
       importer.reconcile(now(), browser.scan(now(), links.get(0).addresses()));
-    } catch (IOException | RuntimeException e) {
+    } catch (RuntimeException e) {
       if (failureLogs.tryTake(System.nanoTime())) {
         log.error("could not browse by mDNS; retrying", e);
       }
     }
-    nextScan = now() + (browser.isIdle() ? SCAN_MILLIS : SCAN_DELAY_MILLIS);
+    nextScan = now() + SCAN_MILLIS;
     if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
-      log.error(
-          "the cache of mDNS records is full; dropped {} responses or records",
-          browser.overflows());
+      log.error("the cache of mDNS records is full; dropped {} records", browser.overflows());
     }
     overflows = browser.overflows();
-    restarts = browser.restarts();
   }
 
   private void publish() {

@@ -10,23 +10,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** The real JmDNS on a link in virtual time. dnsjava decodes the queries. */
+/** A browser on a link in virtual time. dnsjava decodes the queries. */
 class BrowserTest implements MdnsOutbox {
   private static final PacketSource DEVICE = source("10.9.0.7", 5353);
   private static final String BROWSE = "_ipp._tcp.local. PTR";
@@ -47,13 +48,8 @@ class BrowserTest implements MdnsOutbox {
       new Browser(List.of("_ipp._tcp"), this, () -> responseWallMillis + now - responseAt);
 
   @BeforeEach
-  void start() throws IOException {
+  void start() {
     scanAt(0);
-  }
-
-  @AfterEach
-  void close() {
-    browser.close();
   }
 
   @Override
@@ -79,7 +75,6 @@ class BrowserTest implements MdnsOutbox {
   private void receive(PacketSource from, Message message) throws IOException {
     byte[] packet = message.toWire();
     browser.onMessage(now, from, MdnsMessage.parse(packet), packet);
-    Awaitility.await().pollInterval(Duration.ofMillis(1)).until(browser::isIdle);
     responseAt = now;
     responseWallMillis = System.currentTimeMillis();
   }
@@ -88,13 +83,13 @@ class BrowserTest implements MdnsOutbox {
     receive(DEVICE, response(records));
   }
 
-  private Browser.Scan scanAt(long millis) throws IOException {
+  private Browser.Scan scanAt(long millis) {
     now = millis;
     sent.clear();
     return browser.scan(now, link);
   }
 
-  private List<String> instancesAt(long millis) throws IOException {
+  private List<String> instancesAt(long millis) {
     return scanAt(millis).instances().stream()
         .map(one -> one.label() + " " + one.toInstance().address().orElseThrow() + ":" + one.port())
         .toList();
@@ -190,6 +185,42 @@ class BrowserTest implements MdnsOutbox {
     assertThat(instancesAt(2_000)).containsExactly("a 10.9.0.7:631");
     announce(POINTER.replace("4500", "0"));
     assertThat(instancesAt(4_000)).isEmpty();
+  }
+
+  @Test
+  void a_record_that_is_announced_again_survives_its_goodbye() throws IOException {
+    announce(POINTER, SERVICE, TEXT, ADDRESS);
+    announce(POINTER.replace("4500", "0"));
+    announce(POINTER);
+    assertThat(instancesAt(2_000)).hasSize(1);
+  }
+
+  @Test
+  void an_address_may_precede_its_srv_record() throws IOException {
+    announce(ADDRESS, TEXT, SERVICE, POINTER);
+    assertThat(instancesAt(0)).hasSize(1);
+  }
+
+  @Test
+  void the_cache_flush_bit_replaces_older_records_but_not_those_of_its_response()
+      throws IOException {
+    announce(POINTER, SERVICE, TEXT, ADDRESS);
+    Awaitility.await().until(() -> System.currentTimeMillis() > responseWallMillis + 1_000);
+    Message moved = response();
+    for (String address : List.of("10.9.0.8", "10.9.0.9")) {
+      int flush = DClass.IN | MdnsMessage.CLASS_TOP_BIT;
+      moved.addRecord(
+          new ARecord(Name.fromString("h.local."), flush, 120, ip(address)), Section.ANSWER);
+    }
+    receive(DEVICE, moved);
+    assertThat(instancesAt(2_000)).containsExactly("a 10.9.0.8:631");
+  }
+
+  @Test
+  void a_loopback_address_is_imported_from_the_loopback_interface() throws IOException {
+    link = List.of(new LinkAddress(ip("127.0.0.1"), 8));
+    announce(POINTER, SERVICE, TEXT, "h.local. A 120 127.0.0.1");
+    assertThat(instancesAt(0)).containsExactly("a 127.0.0.1:631");
   }
 
   @ParameterizedTest

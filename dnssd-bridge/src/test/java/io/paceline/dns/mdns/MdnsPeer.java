@@ -73,7 +73,7 @@ final class MdnsPeer {
       case "threads" ->
           Thread.getAllStackTraces().keySet().stream()
               .map(Thread::getName)
-              .filter(name -> name.matches(".*(mdns|JmDNS|browser).*"))
+              .filter(name -> name.contains("mdns"))
               .toList();
       default -> throw new IllegalArgumentException(words.get(0));
     };
