@@ -702,7 +702,7 @@
               <!-- The exported packages, and the adapters. ArchitectureTest compares this list with the module descriptors. -->
               <includes>
                 io/paceline/*,
-                io/paceline/catalog/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
+                io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
@@ -768,6 +768,7 @@
                 <includes>
                   <include>io.paceline</include>
                   <include>io.paceline.catalog</include>
+                  <include>io.paceline.catalog.inmemory</include>
                   <include>io.paceline.catalog.registry</include>
                   <include>io.paceline.catalog.selection</include>
                   <include>io.paceline.gossip</include>

@@ -11,6 +11,7 @@ module io.paceline.catalog {
   requires org.slf4j;
 
   exports io.paceline.catalog;
+  exports io.paceline.catalog.inmemory;
   exports io.paceline.catalog.registry;
   exports io.paceline.catalog.selection;
 

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  * ServiceView#isUnknown unknown}, and {@link #load} waits for the answer.
  *
  * <p>Every method is thread-safe, and none blocks. Only Paceline implements this interface: its
- * servers and choosers reject any other implementation.
+ * servers and choosers reject any other implementation. In a unit test, use an {@link
+ * io.paceline.catalog.inmemory.InMemoryCatalog}.
  */
 public interface ServiceCatalog {
   /**

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * <p>Thread-safe; no method blocks. It has no thread of its own: the thread that changes a source
  * also wakes the watches.
  */
-public final class CatalogFront implements ServiceCatalog, AutoCloseable {
+public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final CatalogSource source;
   private final RemoteCatalogs remotes;
   private final LinkedSnapshots snapshots;
@@ -56,6 +56,12 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
+  /** Creates a catalog without linked datacenters. The subclass must call {@link #subscribe}. */
+  protected CatalogFront(CatalogSource source) {
+    this(source, RemoteCatalogs.NONE, ExpectedAnswer.MAX_WAIT, new HeapBudget());
+  }
+
+  @SuppressWarnings("this-escape") // the waits call back only after a load
   private CatalogFront(
       CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
     this.heap = heap;
@@ -85,11 +91,16 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
   public static CatalogFront open(
       CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
     CatalogFront front = new CatalogFront(source, remotes, maxWait, heap);
-    // An Error from an application's executor must not stop the thread of a source.
-    Runnable onChange = LoggedTask.of(front::onChange);
-    front.closedWithThis.add(source.subscribe(new SourceListener(onChange, front::delivered)));
-    front.closedWithThis.add(remotes.subscribe(onChange));
+    front.subscribe();
     return front;
+  }
+
+  /** Starts to follow the sources, once the catalog is fully constructed. */
+  protected final void subscribe() {
+    // An Error from an application's executor must not stop the thread of a source.
+    Runnable onChange = LoggedTask.of(this::onChange);
+    closedWithThis.add(source.subscribe(new SourceListener(onChange, this::delivered)));
+    closedWithThis.add(remotes.subscribe(onChange));
   }
 
   /**
@@ -103,7 +114,8 @@ public final class CatalogFront implements ServiceCatalog, AutoCloseable {
       return front;
     }
     throw new IllegalArgumentException(
-        "the catalog must be one that Paceline has created, such as Paceline.catalog(), but is a "
+        "the catalog must be one that Paceline has created, such as Paceline.catalog() or an"
+            + " InMemoryCatalog, but is a "
             + catalog.getClass().getName());
   }
 

@@ -3,18 +3,13 @@ package io.paceline.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.LocalRegistry;
-import io.paceline.catalog.local.RegistryOwner;
-import io.paceline.catalog.local.StoredService;
+import io.paceline.catalog.inmemory.InMemoryCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.testing.fakes.FakeSource;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,10 +18,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class HttpApiTest {
   @AutoClose
-  private final LocalRegistry registry =
-      LocalRegistry.of(
-          ConsulFixture.SELF, new Unpublished(), (probe, timeout) -> new CompletableFuture<>());
+  private final InMemoryCatalog own = InMemoryCatalog.create(ConsulFixture.SELF, "127.0.0.1");
 
+  private final ServiceRegistry registry = own.registry();
   private final FakeSource catalog = ConsulFixture.catalog();
   private final HttpApi api =
       HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF).build();
@@ -81,29 +75,5 @@ class HttpApiTest {
 
   private CompletableFuture<HttpReply> send(String method, String path, String body) {
     return api.handle(TestAgent.call(method, "/v1/" + path, body)).toCompletableFuture();
-  }
-
-  /** Accepts every change, and publishes it nowhere. */
-  private final class Unpublished implements RegistryOwner {
-    @Override
-    public ServiceCatalog catalog() {
-      return catalog.front();
-    }
-
-    @Override
-    public CompletableFuture<Reservation> reserve(
-        List<ServiceInstance> registered, List<String> deregistered) {
-      return CompletableFuture.completedFuture(this::publishStored);
-    }
-
-    @Override
-    public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
-      return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
-      return CompletableFuture.completedFuture(null);
-    }
   }
 }

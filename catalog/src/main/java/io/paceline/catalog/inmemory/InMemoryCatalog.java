@@ -1,0 +1,77 @@
+package io.paceline.catalog.inmemory;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
+
+/**
+ * A catalog that contains only the instances that you register in it. It joins no cluster and opens
+ * no socket. Pass it to anything that takes a {@link ServiceCatalog}: a DNS server, a client
+ * adapter, or your own code in a unit test.
+ *
+ * <pre>{@code
+ * try (InMemoryCatalog catalog = InMemoryCatalog.create()) {
+ *   catalog.register("orders", 8080);
+ *   URI orders = catalog.lookup("orders").entries().get(0).uri("http");
+ * }
+ * }</pre>
+ *
+ * <p>Lookups, watches and the registry behave as they do in a cluster member, and the data is
+ * always current. All instances belong to one node; an instance on another host needs its own
+ * address.
+ *
+ * <p>Thread-safe. {@code register} and {@code deregister} block until lookups show the change, so a
+ * listener with a direct executor must not call them. They throw {@link IllegalStateException} if
+ * the catalog is closed.
+ */
+public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
+  /** Returns an empty catalog whose node is {@code localhost}, at 127.0.0.1. */
+  static InMemoryCatalog create() {
+    return create("localhost", "127.0.0.1");
+  }
+
+  /**
+   * Returns an empty catalog with the given node. The node names no datacenter, so a DNS server
+   * assumes its own.
+   *
+   * @param address the IP address or host name of the instances that have none of their own
+   * @throws IllegalArgumentException if the name or the address is invalid
+   */
+  static InMemoryCatalog create(String node, String address) {
+    return SingleNodeCatalog.create(node, address);
+  }
+
+  /** Returns the node that the instances belong to. */
+  NodeEntry node();
+
+  /**
+   * Registers an instance at the node's address, and returns its ID, which is {@code SERVICE-PORT}.
+   *
+   * @throws IllegalArgumentException if the name or the port is invalid
+   */
+  default String register(String service, int port) {
+    return register(ServiceInstance.builder(service).id(service + "-" + port).port(port).build());
+  }
+
+  /**
+   * Registers an instance, or replaces the one with the same ID, and returns the ID.
+   *
+   * @param checks TTL, callback or alias checks. A network check, such as HTTP, is not run, and
+   *     reports a critical result that says so
+   * @throws IllegalArgumentException if the instance has an external node, or the registry rejects
+   *     it
+   */
+  String register(ServiceInstance instance, HealthCheck... checks);
+
+  /** Removes an instance, and returns whether it was registered. */
+  boolean deregister(String id);
+
+  /** Returns the registry, which can also drain instances and report the results of TTL checks. */
+  ServiceRegistry registry();
+
+  /** Stops the watches, the checks and the registry's daemon thread. Idempotent. */
+  @Override
+  void close();
+}

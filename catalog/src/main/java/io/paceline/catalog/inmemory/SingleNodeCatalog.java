@@ -1,0 +1,85 @@
+package io.paceline.catalog.inmemory;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.local.MemoryOwner;
+import io.paceline.catalog.local.Prober;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.source.MemorySource;
+import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** The catalog of one registry. It is a {@link CatalogFront}, so that the servers accept it. */
+final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
+  private static final CheckResult NOT_RUN =
+      CheckResult.critical("an in-memory catalog runs no network checks");
+
+  private final NodeEntry node;
+  private final LocalRegistry registry;
+
+  private SingleNodeCatalog(NodeEntry node, MemorySource source) {
+    super(source);
+    this.node = node;
+    var owner = new MemoryOwner(node, source, () -> this, SingleNodeCatalog::requireLocal);
+    Prober noNetwork = (probe, timeout) -> CompletableFuture.completedFuture(NOT_RUN);
+    this.registry = LocalRegistry.of(node.name(), owner, noNetwork);
+    subscribe();
+  }
+
+  static SingleNodeCatalog create(String name, String address) {
+    Arguments.require(!address.isEmpty(), "address", "\"\"", "not be empty");
+    NodeEntry node = NodeEntry.builder(Names.require("node name", name), address, "").build();
+    return new SingleNodeCatalog(node, new MemorySource());
+  }
+
+  private static void requireLocal(ServiceInstance instance) {
+    if (instance.externalNode().isPresent()) {
+      throw new IllegalArgumentException(
+          "an in-memory catalog has no external nodes: give instance "
+              + instance.id()
+              + " an address instead");
+    }
+  }
+
+  @Override
+  public NodeEntry node() {
+    return node;
+  }
+
+  @Override
+  public String register(ServiceInstance instance, HealthCheck... checks) {
+    join(registry.register(instance, List.of(checks)));
+    return instance.id();
+  }
+
+  @Override
+  public boolean deregister(String id) {
+    return join(registry.deregister(id));
+  }
+
+  private static <T> T join(CompletableFuture<T> change) {
+    try {
+      return change.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException rejection ? rejection : e;
+    }
+  }
+
+  @Override
+  public ServiceRegistry registry() {
+    return registry;
+  }
+
+  @Override
+  public void close() {
+    registry.close();
+    super.close();
+  }
+}

@@ -1,0 +1,26 @@
+package io.paceline.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paceline.catalog.inmemory.InMemoryCatalog;
+import io.paceline.catalog.selection.ServiceChooser;
+import org.junit.jupiter.api.Test;
+
+/** A unit test as an application would write it. The testing guide shows it. */
+class InMemoryExampleTest {
+  // region unit
+  @Test
+  void follows_the_catalog() {
+    try (InMemoryCatalog catalog = InMemoryCatalog.create()) {
+      ServiceChooser orders = ServiceChooser.builder(catalog, "orders").build();
+
+      String id = catalog.register("orders", 8080);
+      assertEquals(8080, orders.choose().orElseThrow().entry().port());
+
+      catalog.deregister(id);
+      assertTrue(orders.choose().isEmpty());
+    }
+  }
+  // endregion
+}
