@@ -1,29 +1,34 @@
 package io.paceline.examples;
 
-import io.paceline.Paceline;
-import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
-/** A member that serves DNS to the other processes on its host until it receives a signal. */
+/** Serves a service by DNS-SD, and queries its records. It needs only {@code dnssd-bridge}. */
 public final class DnsExample {
   private DnsExample() {}
 
-  /**
-   * Answers on 127.0.0.1:8600.
-   *
-   * @param args seeds, {@code HOST} or {@code HOST:PORT}
-   */
-  public static void main(String[] args) throws Exception {
-    try (Paceline paceline = Paceline.builder().join(args).start()) {
-      paceline.register("web", 8080);
-      ServiceCatalog catalog = paceline.catalog();
-      DnsConfig config = DnsConfig.builder().domain("consul.").datacenter("dc1").build();
-      try (DnsServer server = DnsServer.start(config, catalog)) {
-        int port = server.address().getPort();
-        System.out.println("dig @127.0.0.1 -p " + port + " web.service.consul");
-        Thread.currentThread().join(); // until the process is stopped
+  public static void main(String[] args) throws IOException {
+    // region alone
+    DnsConfig config = DnsConfig.builder().bind("127.0.0.1", 0).build(); // any free port
+    try (InMemoryCatalog catalog = InMemoryCatalog.create();
+        DnsServer server = DnsServer.start(config, catalog)) {
+      catalog.register(
+          ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
+
+      for (int type : List.of(Type.PTR, Type.SRV, Type.TXT)) {
+        Lookup lookup = new Lookup("_web._tcp.service.consul.", type); // dnsjava's client
+        lookup.setResolver(new SimpleResolver(server.address()));
+        System.out.println(Type.string(type) + " " + lookup.run()[0].rdataToString());
       }
     }
+    // endregion
   }
 }
