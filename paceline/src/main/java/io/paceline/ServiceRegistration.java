@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ public final class ServiceRegistration implements AutoCloseable {
     } catch (TimeoutException e) {
       String reason = owner.consulProblem().map(problem -> ": " + problem).orElse("");
       throw new TimeoutException(
-          "Consul has not accepted instance " + id() + " within " + timeout + reason);
+          "Consul has not accepted instance " + id() + " within " + DisplayText.of(timeout) + reason);
     } catch (ExecutionException e) {
       Throwable cause = requireNonNull(e.getCause());
       String text = "could not register instance " + id() + " in Consul: " + cause.getMessage();

@@ -1,6 +1,7 @@
 package io.paceline.catalog;
 
 import io.paceline.net.SocketErrors;
+import io.paceline.validation.DisplayText;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 
@@ -42,7 +43,7 @@ public final class ListenException extends BindException {
                   case DNS_OVER_TLS -> "DNS over TLS";
                   default -> protocol;
                 },
-                text(address),
+                DisplayText.of(address),
                 transport,
                 explanation(cause, address)));
     this.protocol = protocol;
@@ -52,10 +53,6 @@ public final class ListenException extends BindException {
   /** Returns the protocol of the server that could not listen. */
   public Protocol protocol() {
     return protocol;
-  }
-
-  private static String text(InetSocketAddress address) {
-    return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
   }
 
   private static String explanation(Throwable cause, InetSocketAddress address) {

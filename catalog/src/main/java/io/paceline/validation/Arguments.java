@@ -18,7 +18,7 @@ public final class Arguments {
   /** Throws with the setting, value and rule unless valid. */
   public static void require(boolean valid, String what, Object value, String rule) {
     if (!valid) {
-      throw new IllegalArgumentException(what + " (" + value + ") must " + rule);
+      throw new IllegalArgumentException(what + " (" + DisplayText.of(value) + ") must " + rule);
     }
   }
 

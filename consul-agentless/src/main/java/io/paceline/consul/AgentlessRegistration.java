@@ -14,6 +14,7 @@ import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -292,7 +293,7 @@ public final class AgentlessRegistration implements AutoCloseable {
    */
   public boolean leave(Duration drain) {
     if (drain.isNegative() || drain.compareTo(LEAVE_MAX.minusSeconds(1)) > 0) {
-      throw new IllegalArgumentException("drain (" + drain + ") must be 0 to 4 s");
+      throw new IllegalArgumentException("drain (" + DisplayText.of(drain) + ") must be 0 to 4 s");
     }
     if (!stop()) {
       return false;

@@ -29,6 +29,7 @@ import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.gossip.wire.WireLimits;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -185,7 +186,7 @@ public abstract class GossipConfig {
   /** Returns the settings as text. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
-    return "GossipConfig[name=%s, bind=%s, seeds=%s]".formatted(name(), bind(), seeds());
+    return "GossipConfig[name=%s, bind=%s, seeds=%s]".formatted(name(), DisplayText.of(bind()), seeds());
   }
 
   // ---- the settings of each layer ----
@@ -317,7 +318,7 @@ public abstract class GossipConfig {
     InetAddress ip = wan.bind().orElse(bind()).getAddress();
     if (!ip.isLoopbackAddress() && wan.caFile().isEmpty()) {
       throw new IllegalArgumentException(
-          "the WAN port on " + ip.getHostAddress() + " needs a CA, a certificate and a key");
+          "the WAN port on " + DisplayText.of(ip) + " needs a CA, a certificate and a key");
     }
     wan.bind().ifPresent(this::requireReachableInPool);
     for (String join : wan.join()) {
@@ -341,7 +342,7 @@ public abstract class GossipConfig {
       throw new IllegalArgumentException(
           ("WAN bind address (%s) must be the gossip address (%s) or a wildcard, because members"
                   + " connect to it there; other datacenters dial the advertised WAN address")
-              .formatted(ip.getHostAddress(), gossip.getHostAddress()));
+              .formatted(DisplayText.of(ip), DisplayText.of(gossip)));
     }
     if (wan.getPort() != 0 && wan.getPort() == bind().getPort()) {
       throw new IllegalArgumentException(
@@ -363,7 +364,7 @@ public abstract class GossipConfig {
     if (address.getAddress().isAnyLocalAddress()) {
       throw new IllegalArgumentException(
           "advertised address ("
-              + address.getAddress().getHostAddress()
+              + DisplayText.of(address.getAddress())
               + ") must be one that peers can reach, not a wildcard");
     }
     requireAllowed("advertised address", address.getAddress());
@@ -374,7 +375,7 @@ public abstract class GossipConfig {
     if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
       throw new IllegalArgumentException(
           "link-local address "
-              + advertised.getHostAddress()
+              + DisplayText.of(advertised)
               + " cannot be used by peers: bind to or advertise another address");
     }
   }
@@ -387,7 +388,7 @@ public abstract class GossipConfig {
       throw new IllegalArgumentException(
           what
               + " ("
-              + address.getHostAddress()
+              + DisplayText.of(address)
               + ") must be in the node's own allow-list "
               + allow());
     }
@@ -425,7 +426,7 @@ public abstract class GossipConfig {
             "seed "
                 + seed
                 + " is on another host, but the node is bound to "
-                + bound.getHostAddress()
+                + DisplayText.of(bound)
                 + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
                 + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With a"
                 + " GossipConfig, add .bind(\"0.0.0.0\", 7946).key(clusterKey)");

@@ -171,7 +171,7 @@ final class NodeContractTest {
     assertRejected(() -> a.handleQuery("_serf_ping", received::complete), "reserved");
     assertRejected(() -> a.keyring().install(new byte[3]), "has 3");
     assertRejected(() -> request.filterTag("role", "("), "RE2");
-    assertRejected(() -> request.timeout(Duration.ofHours(2)).build(), "PT2H");
+    assertRejected(() -> request.timeout(Duration.ofHours(2)).build(), "2 h");
     assertRejected(() -> config("a").leaveTimeout(Duration.ofSeconds(-1)).build(), "negative");
     assertRejected(() -> GossipTuning.lan().gossipNodes(0).build(), "at least 1");
   }

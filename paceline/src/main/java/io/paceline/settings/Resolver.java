@@ -26,6 +26,7 @@ import io.paceline.secrets.TlsFiles;
 import io.paceline.secrets.UpdateKeyFile;
 import io.paceline.seeds.SeedSyntax;
 import io.paceline.tls.PemTls;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -232,7 +233,7 @@ public final class Resolver {
                   + " FILE";
       throw new UnsafeBindException(
           "will not gossip on %s %s, or give %s"
-              .formatted(ip.getHostAddress(), reason, values.name(Settings.ALLOW_UNENCRYPTED)));
+              .formatted(DisplayText.of(ip), reason, values.name(Settings.ALLOW_UNENCRYPTED)));
     }
   }
 
@@ -300,7 +301,7 @@ public final class Resolver {
     if (plain.isCandidate()) {
       throw new UnsafeBindException(
           "will not link datacenters on %s without TLS: any host could read and add services; give %s"
-              .formatted(ip.getHostAddress(), values.names(files)));
+              .formatted(DisplayText.of(ip), values.names(files)));
     }
     return plain;
   }

@@ -11,6 +11,7 @@ import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -369,7 +370,7 @@ final class RunningCheck {
   private void onTimeout(Future<CheckResult> run) {
     if (isAwaited(run)) {
       abandon();
-      onResult(CheckResult.critical("no response within " + text(check.timeout())));
+      onResult(CheckResult.critical("no response within " + DisplayText.of(check.timeout())));
     }
   }
 
@@ -432,11 +433,5 @@ final class RunningCheck {
     reaper = NOTHING;
     awaitEnd();
     listener.onCriticalForTooLong(check);
-  }
-
-  private static String text(Duration duration) {
-    return duration.toMillis() % 1_000 == 0
-        ? duration.toSeconds() + " s"
-        : duration.toMillis() + " ms";
   }
 }

@@ -9,6 +9,7 @@ import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.probe.HttpCheckRequest;
 import io.paceline.catalog.probe.Probe;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
@@ -261,7 +262,7 @@ public abstract class HealthCheck {
 
   private static void requireTime(String what, Duration value, Duration min) {
     boolean valid = value.compareTo(min) >= 0 && value.compareTo(TIME_MAX) <= 0;
-    Arguments.require(valid, what, value, "be " + min + " to 150 years");
+    Arguments.require(valid, what, value, "be " + DisplayText.of(min) + " to 150 years");
   }
 
   private static void requireThreshold(int value) {
@@ -274,7 +275,7 @@ public abstract class HealthCheck {
    */
   @Override
   public final String toString() {
-    return type() + " check \"" + id() + "\" every " + interval();
+    return type() + " check \"" + id() + "\" every " + DisplayText.of(interval());
   }
 
   /**

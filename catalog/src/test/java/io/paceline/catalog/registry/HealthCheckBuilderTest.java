@@ -19,7 +19,7 @@ class HealthCheckBuilderTest {
   void settings_out_of_range_are_refused_with_the_rule() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> callback.toBuilder().interval(Duration.ofMillis(99)).build())
-        .withMessageContaining("PT0.1S");
+        .withMessageContaining("100 ms");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> callback.toBuilder().timeout(Duration.ZERO).build());
     assertThatIllegalArgumentException()

@@ -8,6 +8,7 @@ import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.net.SocketErrors;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -62,7 +63,7 @@ final class Exchange {
   }
 
   String timeoutMessage() {
-    return server + ": no response within " + request.deadline();
+    return server + ": no response within " + DisplayText.of(request.deadline());
   }
 
   /** Cancels the timeout. A streaming receiver does this, because it has timeouts of its own. */

@@ -2,6 +2,7 @@ package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.List;
 
@@ -89,7 +90,7 @@ public abstract class ConsulCatalogConfig {
     public ConsulCatalogConfig build() {
       ConsulCatalogConfig config = autoBuild();
       if (config.maxStale().compareTo(Duration.ofSeconds(1)) < 0) {
-        throw new IllegalArgumentException("maxStale (" + config.maxStale() + ") must be >= 1 s");
+        throw new IllegalArgumentException("maxStale (" + DisplayText.of(config.maxStale()) + ") must be >= 1 s");
       }
       Arguments.positive("idle", config.idle());
       return config;

@@ -2,6 +2,7 @@ package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -153,7 +154,7 @@ public abstract class ConsulConfig {
       Arguments.positive("blockingQueryWait", wait);
       if (wait.compareTo(Duration.ofMinutes(10)) > 0) {
         throw new IllegalArgumentException(
-            "blockingQueryWait (" + wait + ") must be <= 10 min, Consul's limit");
+            "blockingQueryWait (" + DisplayText.of(wait) + ") must be <= 10 min, Consul's limit");
       }
       if (config.bodyBytesMax() < 1024) {
         throw new IllegalArgumentException(

@@ -2,6 +2,7 @@ package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -165,7 +166,7 @@ public abstract class RegistrationConfig {
       }
       Duration ttl = config.sessionTtl();
       if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
-        throw new IllegalArgumentException("sessionTtl (" + ttl + ") must be 1 s to 24 h");
+        throw new IllegalArgumentException("sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
       }
       if (config.expectedProcesses() < 1) {
         throw new IllegalArgumentException(

@@ -198,7 +198,7 @@ final class HttpTransportTest {
     server.script((request, out) -> true);
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(150), "status", "leader"));
     assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE);
-    assertThat(e).hasMessageContaining("no response within PT0.15S");
+    assertThat(e).hasMessageContaining("no response within 150 ms");
   }
 
   /** After this host's address has changed, every connection is silent. */

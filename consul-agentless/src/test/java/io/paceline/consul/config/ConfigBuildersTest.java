@@ -15,14 +15,14 @@ final class ConfigBuildersTest {
     RegistrationConfig registration = RegistrationConfig.of("a", "10.0.0.1");
     rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
     rejects("prefix", registration.toBuilder().prefix("A")::build);
-    rejects("sessionTtl (PT0S)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
+    rejects("sessionTtl (0 s)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
     rejects("expectedProcesses (0)", registration.toBuilder().expectedProcesses(0)::build);
     rejects("server", ConsulConfig::of);
     rejects("bodyBytesMax (1)", ConsulConfig.builder("a").bodyBytesMax(1)::build);
     rejects(
-        "blockingQueryWait (PT1H)",
+        "blockingQueryWait (1 h)",
         ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
-    rejects("idle (PT0S)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
+    rejects("idle (0 s)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
     rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
   }

@@ -2,6 +2,7 @@ package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
@@ -70,7 +71,7 @@ public abstract class MdnsConfig {
     Arguments.require(
         !address.isAnyLocalAddress() && !address.isMulticastAddress(),
         "mDNS address",
-        address.getHostAddress(),
+        DisplayText.of(address),
         "be one of this host's own");
   }
 

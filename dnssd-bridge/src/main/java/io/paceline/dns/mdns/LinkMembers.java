@@ -7,6 +7,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
@@ -93,7 +94,7 @@ public final class LinkMembers implements AutoCloseable {
     if (!published.await(PUBLISH_MAX.toMillis(), TimeUnit.MILLISECONDS) || subnets.isEmpty()) {
       throw new IOException(
           "mDNS is not available on an interface with the advertised address "
-              + self.getAddress().getHostAddress());
+              + DisplayText.of(self.getAddress()));
     }
     return new MemberQuery(self, subnets).run();
   }

@@ -1,6 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.netty.util.NetUtil;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -97,7 +98,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
           add(device, address);
         }
       } catch (IOException e) {
-        log.debug("could not use {} for mDNS; retrying: {}", address.address(), e.toString());
+        log.debug("could not use {} for mDNS; retrying: {}", DisplayText.of(address.address()), e.toString());
         closeAll(channels.subList(opened, channels.size()));
         failure = e;
       }
@@ -198,7 +199,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     try {
       channel.send(ByteBuffer.wrap(packet), to);
     } catch (IOException e) {
-      log.debug("could not send an mDNS packet to {}: {}", to, e.toString());
+      log.debug("could not send an mDNS packet to {}: {}", DisplayText.of(to), e.toString());
     }
   }
 

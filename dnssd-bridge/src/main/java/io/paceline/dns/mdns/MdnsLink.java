@@ -2,6 +2,7 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.ratelimit.TokenBucket;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -126,7 +127,7 @@ final class MdnsLink implements AutoCloseable {
     } catch (WireParseException e) {
       malformed++;
       if (malformedLogs.tryTake(System.nanoTime())) {
-        log.warn("dropped a malformed mDNS packet from {} ({} in all)", from.address(), malformed);
+        log.warn("dropped a malformed mDNS packet from {} ({} in all)", DisplayText.of(from.address()), malformed);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.dns.mdns.MdnsMessage.Entry;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ final class MemberQuery {
   List<HostAndPort> run() throws IOException {
     NetworkInterface device = NetworkInterface.getByInetAddress(self.getAddress());
     if (device == null) {
-      throw new IOException("no interface has the address " + self.getAddress().getHostAddress());
+      throw new IOException("no interface has the address " + DisplayText.of(self.getAddress()));
     }
     InetSocketAddress group = LinkSockets.group(self.getAddress(), device.getIndex());
     byte[] query =

@@ -3,6 +3,7 @@ package io.paceline.dns.query;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.wire.SipHash;
 import io.paceline.ratelimit.TokenBucket;
+import io.paceline.validation.DisplayText;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -102,7 +103,7 @@ public final class ResponseRateLimit {
           "more than {} UDP responses a second to the network of {}; limiting them until it queries"
               + " less often, over TCP or with DNS cookies",
           settings.responsesPerSecond(),
-          client.getHostAddress());
+          DisplayText.of(client));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.dns.resolve;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.validation.DisplayText;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -128,7 +129,7 @@ public final class SrvLookup {
       try {
         return exchange(server, Message.newQuery(Record.newRecord(name, type, DClass.IN)));
       } catch (IOException e) {
-        problem = HostAndPort.of(server.getHostString(), server.getPort()) + ": " + e;
+        problem = DisplayText.of(server) + ": " + e;
       }
     }
     throw new IOException("could not look up " + name + ": " + problem);

@@ -20,6 +20,7 @@ import io.paceline.memory.HeapBudget;
 import io.paceline.memory.HeapShare;
 import io.paceline.memory.HeapSize;
 import io.paceline.ratelimit.ConnectionSlots;
+import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -88,7 +89,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(
             "too many DNS connections, and none is idle; rejected a connection from {}",
-            address.getHostAddress());
+            DisplayText.of(address));
       }
       reject(channel);
       return;
@@ -145,7 +146,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     Channel channel = ctx.channel();
     log.warn(
         "could not accept a connection on {}; retrying in 1 s: {}",
-        channel.localAddress(),
+        DisplayText.of(channel.localAddress()),
         cause.toString());
     channel.config().setAutoRead(false);
     ctx.executor().schedule(() -> channel.config().setAutoRead(true), 1, SECONDS);

@@ -20,6 +20,7 @@ import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.wire.WireBuffer;
 import io.paceline.memory.FairBudget;
 import io.paceline.ratelimit.ConnectionSlots;
+import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -92,7 +93,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     counters.connectionsEvicted.increment();
     if (counters.mayLogConnectionLimit(System.nanoTime())) {
       log.warn(
-          "too many DNS connections; closed an idle connection from {}", client.getHostAddress());
+          "too many DNS connections; closed an idle connection from {}", DisplayText.of(client));
     }
     channel.close();
   }
@@ -167,7 +168,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       counters.connectionsEvicted.increment();
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(
-            "too many unread DNS responses; closed a connection from {}", client.getHostAddress());
+            "too many unread DNS responses; closed a connection from {}", DisplayText.of(client));
       }
       ctx.close();
     } else if (halfClosed && !more && waiting == 0) {

@@ -59,7 +59,7 @@ final class TlsHandshakes {
         && warnings.tryTake(System.nanoTime())) {
       log.warn(
           "TLS handshake with {} failed; connection closed (logged once a minute): {}",
-          client.getHostAddress(),
+          DisplayText.of(client),
           DisplayText.excerpt(String.valueOf(handshake.cause().getMessage())));
     }
   }

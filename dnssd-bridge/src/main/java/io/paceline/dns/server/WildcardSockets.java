@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
 import io.paceline.concurrent.LoggedTask;
+import io.paceline.validation.DisplayText;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -180,7 +181,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
           "could not open a UDP socket for {}: the limit of {} addresses is reached; DNS"
               + " queries to further"
               + " addresses are answered over TCP only",
-          address.getHostAddress(),
+          DisplayText.of(address),
           ADDRESSES_MAX);
     }
   }

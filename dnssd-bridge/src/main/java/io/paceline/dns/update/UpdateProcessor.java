@@ -213,7 +213,7 @@ public final class UpdateProcessor implements AutoCloseable {
     if (mayLog()) {
       log.info(
           "rejected a DNS update from {} with {}: {}",
-          client.getHostAddress(),
+          DisplayText.of(client),
           Rcode.string(rcode),
           DisplayText.excerpt(reason));
     }

@@ -4,6 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.regex.BoundedPattern;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ public abstract class QueryRequest {
 
     private static void checkTimeout(Duration timeout) {
       boolean valid = timeout.compareTo(Duration.ZERO) > 0 && timeout.compareTo(TIMEOUT_MAX) <= 0;
-      Arguments.require(valid, "query timeout", timeout, "be positive and <= " + TIMEOUT_MAX);
+      Arguments.require(valid, "query timeout", timeout, "be positive and <= " + DisplayText.of(TIMEOUT_MAX));
     }
 
     abstract Builder name(String value);

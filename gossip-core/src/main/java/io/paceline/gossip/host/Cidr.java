@@ -3,6 +3,7 @@ package io.paceline.gossip.host;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
+import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Objects;
@@ -27,13 +28,13 @@ public final class Cidr {
           "prefix ("
               + prefix
               + ") of "
-              + network.getHostAddress()
+              + DisplayText.of(network)
               + " must be 0 to "
               + 8 * address.length);
     }
     if (!matches(address, masked(address, prefix), 8 * address.length)) {
       throw new IllegalArgumentException(
-          network.getHostAddress() + "/" + prefix + " must not have bits set after its prefix");
+          DisplayText.of(network) + "/" + prefix + " must not have bits set after its prefix");
     }
     this.network = requireNonNull(network, "network");
     this.prefix = prefix;
@@ -130,7 +131,7 @@ public final class Cidr {
   /** Returns the block in CIDR notation, such as {@code 10.0.0.0/8}. */
   @Override
   public String toString() {
-    return network.getHostAddress() + "/" + prefix;
+    return DisplayText.of(network) + "/" + prefix;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.paceline.gossip.host;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -146,7 +147,7 @@ public final class LocalAddress {
   private static BindException missing(String template) {
     List<String> present = List.of();
     try {
-      present = all().stream().map(InetAddress::getHostAddress).toList();
+      present = all().stream().map(DisplayText::of).toList();
     } catch (SocketException e) {
       LOG.debug("the addresses of this host cannot be listed", e);
     }

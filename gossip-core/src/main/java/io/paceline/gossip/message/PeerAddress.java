@@ -2,6 +2,7 @@ package io.paceline.gossip.message;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -129,6 +130,6 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   /** Returns the address in a form such as {@code 10.0.0.1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
   public String toString() {
-    return HostAndPort.of(host(), port).toString();
+    return DisplayText.of(toSocketAddress());
   }
 }

@@ -6,6 +6,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -114,13 +115,13 @@ public final class AddressMonitor implements AutoCloseable {
     Optional<InetAddress> found = find();
     if (found.isEmpty()) {
       if (!warned) {
-        LOG.warn("this host has lost the address {}; waiting for another one", text(lost));
+        LOG.warn("this host has lost the address {}; waiting for another one", DisplayText.of(lost));
       }
       warned = true;
       return;
     }
     InetAddress next = found.get();
-    LOG.info("this host has lost the address {}; using {}", text(lost), text(next));
+    LOG.info("this host has lost the address {}; using {}", DisplayText.of(lost), DisplayText.of(next));
     others.onAddressReplaced(lost, next);
     if (!isWildcard()) {
       driver.rebind(next);
@@ -139,10 +140,6 @@ public final class AddressMonitor implements AutoCloseable {
             .filter(ip -> !onDefaultRoute || AdvertisedAddress.isOnDefaultRoute(ip));
     found.ifPresent(ip -> onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(ip));
     return found;
-  }
-
-  private static String text(InetAddress ip) {
-    return ip.getHostAddress();
   }
 
   @Override

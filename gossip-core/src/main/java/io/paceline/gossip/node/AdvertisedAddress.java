@@ -3,6 +3,7 @@ package io.paceline.gossip.node;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -67,7 +68,7 @@ final class AdvertisedAddress {
     if (!bound.getAddress().isAnyLocalAddress()) {
       return PeerAddress.of(bound);
     }
-    List<String> candidates = LocalAddress.all().stream().map(InetAddress::getHostAddress).toList();
+    List<String> candidates = LocalAddress.all().stream().map(DisplayText::of).toList();
     InetAddress chosen =
         find(bound, allowed)
             .orElseThrow(
@@ -79,7 +80,7 @@ final class AdvertisedAddress {
                             + " set 'bind' to 127.0.0.1 if all members run on this host"));
     LOG.info(
         "bound to all addresses; advertising {}, chosen from {}",
-        chosen.getHostAddress(),
+        DisplayText.of(chosen),
         candidates);
     return new PeerAddress(chosen, bound.getPort());
   }

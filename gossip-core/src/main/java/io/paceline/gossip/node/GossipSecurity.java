@@ -2,6 +2,7 @@ package io.paceline.gossip.node;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     if (open && !bind.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException(
           "gossip on "
-              + bind.getAddress().getHostAddress()
+              + DisplayText.of(bind.getAddress())
               + (hasKeys ? " with encryption " + encryption : " without a key")
               + " can be read or joined by any host that reaches it:"
               + (hasKeys
@@ -58,7 +59,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
   /** Warns if hosts without a key can read gossip or join. */
   public void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
     if (!bound.getAddress().isLoopbackAddress()) {
-      risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", bound, risk));
+      risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", DisplayText.of(bound), risk));
     }
   }
 

@@ -15,6 +15,7 @@ import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ public final class RecordCodec {
       return warmUp.toMillis();
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException(
-          "warm-up (" + warmUp + ") must fit 64 bits of milliseconds", e);
+          "warm-up (" + DisplayText.of(warmUp) + ") must fit 64 bits of milliseconds", e);
     }
   }
 

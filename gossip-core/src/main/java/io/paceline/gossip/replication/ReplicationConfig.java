@@ -2,6 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.memory.HeapShare;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 
 /**
@@ -67,7 +68,7 @@ public record ReplicationConfig(
     if (digestInterval.compareTo(DIGEST_INTERVAL_MIN) < 0
         || digestInterval.compareTo(DIGEST_INTERVAL_MAX) > 0) {
       throw new IllegalArgumentException(
-          "digest interval (" + digestInterval + ") must be 1 s to 5 s");
+          "digest interval (" + DisplayText.of(digestInterval) + ") must be 1 s to 5 s");
     }
     require("fan-out", fanOut, 1, 16);
     require("retransmits", retransmits, 0, 16);

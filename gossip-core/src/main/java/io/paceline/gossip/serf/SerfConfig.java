@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 
 /**
@@ -75,9 +76,9 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
       if (coalescePeriod.isNegative() || quiescentPeriod.compareTo(coalescePeriod) > 0) {
         throw new IllegalArgumentException(
             "quiescent period ("
-                + quiescentPeriod
+                + DisplayText.of(quiescentPeriod)
                 + ") must be <= coalesce period ("
-                + coalescePeriod
+                + DisplayText.of(coalescePeriod)
                 + ")");
       }
     }

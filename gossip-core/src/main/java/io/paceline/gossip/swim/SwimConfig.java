@@ -1,6 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -55,7 +56,7 @@ public record SwimConfig(
       Arguments.positive("probe timeout", timeout);
       if (timeout.compareTo(interval) >= 0) {
         throw new IllegalArgumentException(
-            "probe timeout (" + timeout + ") must be < probe interval (" + interval + ")");
+            "probe timeout (" + DisplayText.of(timeout) + ") must be < probe interval (" + DisplayText.of(interval) + ")");
       }
       requireAtLeast("indirect checks", indirectChecks, 0);
       requireAtLeast("health multiplier maximum", healthMultiplierMax, 1);

@@ -90,7 +90,7 @@ public final class Faults {
     if (since == 0) {
       return;
     }
-    String name = describe(peer);
+    String name = DisplayText.of(peer);
     counted.setLoggedPeer(name);
     String suffix = detail.isBlank() ? "" : ": " + DisplayText.excerpt(detail);
     if (since == 1) {
@@ -98,13 +98,6 @@ public final class Faults {
     } else {
       log.warn("{}, {} times, last peer {}{}", kind, since, name, suffix);
     }
-  }
-
-  /** Formats a peer, without the leading slash that the JDK gives a socket address. */
-  private static String describe(Object peer) {
-    return peer instanceof InetSocketAddress address && !address.isUnresolved()
-        ? PeerAddress.of(address).toString()
-        : String.valueOf(peer);
   }
 
   /** Returns the peer with which a kind was last logged, if that was in the last two minutes. */

@@ -3,6 +3,7 @@ package io.paceline.sidecar.agent;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.host.LocalAddress;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,7 +57,7 @@ final class ListenerMonitor implements AutoCloseable {
       if (next.isPresent()) {
         rebind.to(next.get());
         log.info(
-            "moved {} from {} to {}", what, bound.getHostAddress(), next.get().getHostAddress());
+            "moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));
       }
     } catch (IOException | RuntimeException e) {
       log.warn("could not move {} to the new address; retrying in {} s", what, INTERVAL_SECONDS, e);

@@ -5,6 +5,7 @@ import io.paceline.concurrent.OwnedThreads;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -64,18 +65,13 @@ final class AgentCommand implements Callable<Integer> {
   private static String banner(Agent agent) {
     return agent.name()
         + " is up: gossip "
-        + text(agent.gossipAddress())
+        + DisplayText.of(agent.gossipAddress())
         + ", DNS "
-        + text(agent.dnsAddress())
+        + DisplayText.of(agent.dnsAddress())
         + ", HTTP "
-        + text(agent.httpAddress())
-        + agent.wanAddress().map(wan -> ", WAN " + text(wan)).orElse("")
-        + agent.metricsAddress().map(at -> ", metrics " + text(at)).orElse("");
-  }
-
-  private static String text(InetSocketAddress address) {
-    return NetUtil.toSocketAddressString(
-        NetUtil.toAddressString(address.getAddress()), address.getPort());
+        + DisplayText.of(agent.httpAddress())
+        + agent.wanAddress().map(wan -> ", WAN " + DisplayText.of(wan)).orElse("")
+        + agent.metricsAddress().map(at -> ", metrics " + DisplayText.of(at)).orElse("");
   }
 
   private static void requireName(Agent agent) throws CommandFailure {
@@ -84,7 +80,7 @@ final class AgentCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.NAME_TAKEN,
           "the name \"%s\" belongs to the process at %s: give this agent another name with --node"
-              .formatted(agent.name(), text(winner.get())));
+              .formatted(agent.name(), DisplayText.of(winner.get())));
     }
   }
 }

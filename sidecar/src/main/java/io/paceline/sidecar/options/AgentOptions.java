@@ -23,6 +23,7 @@ import io.paceline.settings.UnsafeBindException;
 import io.paceline.settings.Variables;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.tls.PemTls;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -330,7 +331,7 @@ public final class AgentOptions {
     }
     throw new UnsafeBindException(
         "will not serve HTTP on "
-            + ip.getHostAddress()
+            + DisplayText.of(ip)
             + " without tokens: any client could register services and stop the agent;"
             + " create one with 'paceline tokengen' and give --http-tokens FILE,"
             + " or give --http-anonymous read, or a loopback address");

@@ -122,7 +122,7 @@ class AgentOptionsTest {
                 + " --allow-unencrypted --encryption accept"
                 + " --allow 10.0.0.0/8,::1 --allow 127.0.0.0/8 --cluster blue");
     assertThat(config.name()).isEqualTo("n");
-    assertThat(PeerAddress.of(config.bind())).hasToString("[0:0:0:0:0:0:0:1]:1");
+    assertThat(PeerAddress.of(config.bind())).hasToString("[::1]:1");
     assertThat(config.advertise())
         .map(PeerAddress::of)
         .map(PeerAddress::toString)
@@ -133,7 +133,7 @@ class AgentOptionsTest {
     assertThat(config.dataDirectory()).isPresent();
     assertThat(config.allowUnencrypted()).isTrue();
     assertThat(config.encryption()).isEqualTo(Encryption.ACCEPT);
-    assertThat(config.allow()).hasToString("[10.0.0.0/8, 0:0:0:0:0:0:0:1/128, 127.0.0.0/8]");
+    assertThat(config.allow()).hasToString("[10.0.0.0/8, ::1/128, 127.0.0.0/8]");
     assertThat(config.label()).contains("blue");
     assertThat(config("--consul-lan --dc east").consulLanPool()).contains("east");
   }

@@ -19,6 +19,7 @@ import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import io.paceline.http.server.RequestReader.Received;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -304,7 +305,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       String reason = cause.getCause().getClass().getSimpleName();
       faults.count("connection closed: TLS or HTTP error", ctx.channel().remoteAddress(), reason);
     } else if (cause instanceof IOException || cause.getCause() instanceof IOException) {
-      log.debug("{} closed: {}", ctx.channel().remoteAddress(), cause.getMessage());
+      log.debug("{} closed: {}", DisplayText.of(ctx.channel().remoteAddress()), cause.getMessage());
     } else {
       faults.bug("HTTP connection", cause);
     }
