@@ -2,7 +2,9 @@ package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -98,8 +100,7 @@ public abstract class CheckReport {
   /** Returns the check as text. The definition is omitted, because it may hold secrets. */
   @Override
   public final String toString() {
-    return "CheckReport{id=%s, name=%s, status=%s, type=%s, notes=%s, output=%s}"
-        .formatted(id(), name(), status(), type(), notes(), output());
+    return "check %s (%s)%s".formatted(id(), status().name().toLowerCase(Locale.ROOT), output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 
   /** A builder for {@link CheckReport}. Not thread-safe. */

@@ -62,6 +62,12 @@ public abstract class NodeEntry {
    */
   public abstract boolean crashed();
 
+  /** Returns a one-line summary for logs, such as {@code a at 10.0.0.1 in dc1}. */
+  @Override
+  public final String toString() {
+return name() + " at " + address() + " in " + datacenter() + (crashed() ? " (crashed)" : "");
+  }
+
   /** A builder for {@link NodeEntry}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -112,6 +113,17 @@ public abstract class ServiceInstance {
   /** Returns the last result of the check with this id. */
   public Optional<CheckReport> check(String checkId) {
     return checks().stream().filter(check -> check.id().equals(checkId)).findFirst();
+  }
+
+  /** Returns a one-line summary for logs, such as {@code web/web-1 at 10.0.0.1:80 (passing)}. */
+  @Override
+  public final String toString() {
+return describe(address().map(host -> "at " + HostAndPort.of(host, port())).orElse("at port " + port()), "");
+  }
+
+  /** Leaves out meta, attributes and checks, which can be long and may hold secrets. */
+  final String describe(String location, String flags) {
+    return "%s %s%s (%s%s%s)".formatted(id().equals(service()) ? id() : service() + "/" + id(), location, node().map(name -> " on " + name).orElse(""), health().name().toLowerCase(Locale.ROOT), drainingUntil().isPresent() ? ", draining" : "", flags);
   }
 
   /**

@@ -82,4 +82,11 @@ public abstract class ServiceView {
     }
     return Collections.unmodifiableList(selected);
   }
+
+  /** Returns a one-line summary for logs, such as {@code web: 3 instances (current)}. */
+  @Override
+  public final String toString() {
+int count = entries().size();
+return "%s: %s %s (%s)".formatted(service(), count, count == 1 ? "instance" : "instances", freshness());
+  }
 }

@@ -2,6 +2,8 @@ package io.paceline.catalog.registry;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.validation.DisplayText;
+import java.util.Locale;
 
 /** The result of one run of a check. */
 @AutoValue
@@ -39,5 +41,11 @@ public abstract class CheckResult {
   /** Returns a critical result, which means that the service does not work. */
   public static CheckResult critical(String output) {
     return of(HealthStatus.CRITICAL, output);
+  }
+
+  /** Returns the status and the beginning of the output, on one line. */
+  @Override
+  public final String toString() {
+return status().name().toLowerCase(Locale.ROOT) + (output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 }

@@ -4,7 +4,9 @@ import com.google.auto.value.AutoValue;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.Versions;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
+import java.util.Locale;
 import java.util.Map;
 
 /** An immutable snapshot of a cluster member, as the local node sees it. */
@@ -78,6 +80,12 @@ public abstract class Member {
 
   /** Returns a builder that is initialized with these values. */
   public abstract Builder toBuilder();
+
+  /** Returns a one-line summary for logs, such as {@code a at 10.0.0.1:7946 (alive, suspect)}. */
+  @Override
+  public final String toString() {
+return "%s at %s (%s%s%s)".formatted(name(), DisplayText.of(address()), status().name().toLowerCase(Locale.ROOT), suspect() ? ", suspect" : "", crashed() ? ", crashed" : "");
+  }
 
   /** A builder for {@link Member}. Not thread-safe. */
   @AutoValue.Builder

@@ -61,6 +61,12 @@ public abstract class QueryRequest {
   /** Returns a builder that is initialized with these values. */
   public abstract Builder toBuilder();
 
+  /** Returns a one-line summary for logs, without the payload. */
+  @Override
+  public final String toString() {
+return "query " + name() + " (" + payload().size() + " bytes)";
+  }
+
   /** A builder for {@link QueryRequest} (Serf: {@code QueryParam}). Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {

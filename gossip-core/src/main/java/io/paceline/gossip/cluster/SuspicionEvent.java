@@ -2,6 +2,7 @@ package io.paceline.gossip.cluster;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.DisplayText;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -63,5 +64,11 @@ public abstract class SuspicionEvent {
     LEFT,
     /** The member came back after it was declared dead or had left. */
     BACK
+  }
+
+  /** Returns a one-line summary for logs. */
+  @Override
+  public final String toString() {
+return "%s %s%s (incarnation %s)%s".formatted(at(), kind(), by().map(member -> " by " + member).orElse(""), incarnation(), detail().map(text -> ": " + DisplayText.excerpt(text)).orElse(""));
   }
 }
