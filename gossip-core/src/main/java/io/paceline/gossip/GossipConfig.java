@@ -32,6 +32,7 @@ import io.paceline.validation.Arguments;
 import io.paceline.validation.DisplayText;
 import io.paceline.validation.Names;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -243,10 +244,18 @@ public abstract class GossipConfig {
     all.putAll(LanPool.tags(wan(), wanPort));
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
-      String version = GossipConfig.class.getPackage().getImplementationVersion();
-      all.put(CatalogProtocol.AGENT_TAG, version == null ? "dev" : version);
+      all.put(CatalogProtocol.AGENT_TAG, "1");
     }
+    all.put(CatalogProtocol.RELEASE_TAG, release());
     return requireTags(all);
+  }
+
+  /** On the module path, the JDK ignores the version in the manifest. */
+  private static String release() {
+    return Optional.ofNullable(GossipConfig.class.getModule().getDescriptor())
+        .flatMap(ModuleDescriptor::rawVersion)
+        .or(() -> Optional.ofNullable(GossipConfig.class.getPackage().getImplementationVersion()))
+        .orElse("dev");
   }
 
   /** Returns the datacenter that the node announces at its start. */

@@ -63,10 +63,10 @@ public final class CatalogProtocol {
   /** The tag that lists, with commas, the services of which a member may lack instances. */
   public static final String INCOMPLETE_TAG = "pl_inc";
 
-  /**
-   * The tag of a member whose services outlive its process, with its version. Peers do not watch
-   * it.
-   */
+  /** The tag with the Paceline release that a member runs. It is only displayed. */
+  public static final String RELEASE_TAG = "pl_v";
+
+  /** The tag of a member whose services outlive its process. Peers do not watch it. */
   public static final String AGENT_TAG = "pl_agent";
 
   /** The tag of a member that is restarting. Its value is the grace period in seconds. */

@@ -54,7 +54,7 @@ final class MembersCommand implements Callable<Integer> {
           member.get("Name").getAsString(),
           address(member),
           status(member),
-          AgentJson.text(member.getAsJsonObject("Tags"), CatalogProtocol.AGENT_TAG),
+          AgentJson.text(member.getAsJsonObject("Tags"), CatalogProtocol.RELEASE_TAG),
           String.join(",", tags(member)));
     }
     return table.toString();

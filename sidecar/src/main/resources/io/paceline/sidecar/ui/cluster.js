@@ -95,7 +95,7 @@ const id = (data) => JSON.stringify([data.Node, data.ID]);
 
 function member(data) {
   const status = data.Suspect ? 'suspect' : (SERF_STATUS[data.Status] ?? 'failed');
-  return { name: data.Name, status, address: address(data.Addr, data.Port), tags: data.Tags, version: data.Tags.pl_agent };
+  return { name: data.Name, status, address: address(data.Addr, data.Port), tags: data.Tags, version: data.Tags.pl_v };
 }
 
 export function instance(data) {

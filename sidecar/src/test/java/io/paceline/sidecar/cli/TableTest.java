@@ -43,7 +43,7 @@ class TableTest {
   void members_show_serfs_status_and_suspicion() {
     String json =
         "[{\"Name\":\"a\",\"Addr\":\"::1\",\"Port\":7946,\"Tags\":{\"dc\":\"dc1\",\"x\":\"y\","
-            + "\"pl\":\"1\",\"pl_agent\":\"0.2.0\"},"
+            + "\"pl\":\"1\",\"pl_v\":\"0.2.0\"},"
             + "\"Status\":1,\"Suspect\":true},"
             + "{\"Name\":\"b\",\"Addr\":\"10.0.0.2\",\"Port\":1,\"Tags\":{},\"Status\":3}]";
     assertThat(MembersCommand.table(json))

@@ -59,6 +59,8 @@ final class ConsulDifferences {
           difference(".*/agent/members", "$[].Tags.pl", "it has a catalog"),
           difference(".*/agent/self", "$.Member.Tags.pl_agent", "its services outlive it"),
           difference(".*/agent/members", "$[].Tags.pl_agent", "its services outlive it"),
+          difference(".*/agent/self", "$.Member.Tags.pl_v", "its Paceline release"),
+          difference(".*/agent/members", "$[].Tags.pl_v", "its Paceline release"),
           difference(".*/agent/self", "$.Meta", TAGS),
           difference(".*/catalog/nodes.*", "$[srv1].Meta", TAGS),
           difference(".*/health/service/api", "$[].Node.Meta", TAGS),
