@@ -35,7 +35,7 @@ enum ExitCode {
     return status;
   }
 
-  /** Returns the explanation that the help and the documentation show. */
+  /** Returns the explanation that the documentation shows. */
   String meaning() {
     return meaning;
   }

@@ -35,7 +35,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     commandListHeading = "",
-    exitCodeListHeading = "%nExit codes:%n",
     footer = {"", "Run 'paceline COMMAND --help' for the options of a command."})
 public final class PacelineCommand implements Runnable {
   /** The heading of a footer whose lines are examples of the command. */
@@ -139,11 +138,6 @@ public final class PacelineCommand implements Runnable {
     for (CommandLine command : commandLine.getSubcommands().values()) {
       command.getCommandSpec().versionProvider(new Version()); // each has --version
     }
-    Map<String, String> exitCodes = new LinkedHashMap<>();
-    for (ExitCode code : ExitCode.values()) {
-      exitCodes.put(Integer.toString(code.status()), code.meaning());
-    }
-    commandLine.getCommandSpec().usageMessage().exitCodeList(exitCodes);
     commandLine
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, PacelineCommand::listInGroups);

@@ -6,13 +6,19 @@ import io.paceline.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +55,6 @@ final class WatchCommand implements Callable<Integer> {
       description = "show only the instances of this service")
   private @Nullable String service;
 
-  private final WatchTable table = new WatchTable();
   private String event = "";
 
   @Override
@@ -59,14 +64,12 @@ final class WatchCommand implements Callable<Integer> {
     }
     String only = service == null ? "" : "&service=" + AgentClient.encode(service);
     String path = "/v1/paceline/changes?topic=" + AgentClient.encode(topic) + only;
-    if (!agent.json()) {
-      System.out.println(WatchTable.HEADER);
-    }
-    agent.client().follow(path, SILENCE_MAX, this::onLine);
+    WatchTable table = new WatchTable(topic, System.out::println);
+    agent.client().follow(path, SILENCE_MAX, line -> onLine(line, table));
     return ExitCode.OK.status();
   }
 
-  private void onLine(String line) {
+  private void onLine(String line, WatchTable table) {
     if (line.startsWith(EVENT)) {
       event = line.substring(EVENT.length());
     } else if (line.startsWith(DATA)) {
@@ -77,61 +80,79 @@ final class WatchCommand implements Callable<Integer> {
         change.add("Data", data);
         System.out.println(DisplayText.json(change.toString()));
       } else {
-        table.row(event, data).ifPresent(System.out::println);
+        table.onEvent(event, data);
       }
     }
   }
 
-  /** The rows of a streaming table. Column widths are fixed, because later values are unknown. */
-  private static final class WatchTable {
-    private static final String FORMAT = "%-20s  %-14s  %-24s  %-16s  %-22s  %s";
-    static final String HEADER =
-        String.format(FORMAT, "TIME", "WHAT", "NAME", "NODE", "ADDRESS", "STATUS");
+  /**
+   * A streaming table. As in {@code kubectl get --watch}, the columns are sized for the initial
+   * rows, and grow when a later value needs more room. Values are never truncated.
+   */
+  static final class WatchTable {
+    private static final DateTimeFormatter TIME =
+        DateTimeFormatter.ofPattern("HH:mm:ssX", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    private final Consumer<String> out;
+    private final int[] widths = {9, 7, 10, 10, 15};
+    private final List<List<String>> pending = new ArrayList<>();
     private final Set<String> known = new HashSet<>();
     private boolean ready;
 
-    /** Absent for events that the table does not show. */
-    Optional<String> row(String event, JsonObject data) {
-      return switch (event) {
-        case "member" -> Optional.of(member(data));
-        case "member-gone" -> Optional.of(gone(text(data, "Name"), ""));
-        case "service" -> Optional.of(service(data));
-        case "service-gone" -> Optional.of(gone(text(data, "ID"), text(data, "Node")));
-        case "happened" -> Optional.of(describeEvent(data));
-        case "freshness" ->
-            Optional.of(
-                line(now(), text(data, "State"), "(catalog)", "", "", text(data, "Reason")));
-        case "ready" -> {
-          ready = true;
-          yield Optional.empty();
+    WatchTable(String topic, Consumer<String> out) {
+      this.out = out;
+      switch (topic) {
+        case "members" -> add("TIME", "WHAT", "NAME", "ADDRESS", "STATUS");
+        case "events" -> add("TIME", "WHAT", "NAME", "PAYLOAD");
+        default -> add("TIME", "WHAT", "NAME", "NODE", "ADDRESS", "STATUS");
+      }
+    }
+
+    void onEvent(String event, JsonObject data) {
+      switch (event) {
+        case "member" -> {
+          String name = text(data, "Name");
+          add(now(), what(name), name, MembersCommand.address(data), MembersCommand.status(data));
         }
-        default -> Optional.empty();
-      };
+        case "member-gone" -> {
+          known.remove(text(data, "Name"));
+          add(now(), "gone", text(data, "Name"));
+        }
+        case "service" ->
+            add(now(), what(instanceKey(data)), text(data, "ID"), text(data, "Node"), ServicesCommand.address(data), ServicesCommand.status(data));
+        case "service-gone" -> {
+          known.remove(instanceKey(data));
+          add(now(), "gone", text(data, "ID"), text(data, "Node"));
+        }
+        case "happened" -> {
+          byte[] payload = Base64.getDecoder().decode(text(data, "Detail"));
+          // The agent replays earlier events, so their time includes the date.
+          add(text(data, "Time"), text(data, "What"), text(data, "Name"), new String(payload, StandardCharsets.UTF_8));
+        }
+        case "freshness" -> add(now(), text(data, "State"), "(catalog) " + text(data, "Reason"));
+        case "ready" -> ready = true;
+        default -> {}
+      }
+      if (ready) {
+        pending.forEach(this::print);
+        pending.clear();
+      }
     }
 
-    private String member(JsonObject data) {
-      String name = text(data, "Name");
-      String address = MembersCommand.address(data);
-      return line(now(), what(name), name, "", address, MembersCommand.status(data));
+    private void add(String... cells) {
+      List<String> row = Arrays.stream(cells).map(DisplayText::line).toList();
+      for (int i = 0; i < row.size() - 1; i++) { // the last cell may span columns
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+      pending.add(row);
     }
 
-    private String service(JsonObject data) {
-      String id = text(data, "ID");
-      String node = text(data, "Node");
-      String status = ServicesCommand.status(data);
-      return line(now(), what(id + "@" + node), id, node, ServicesCommand.address(data), status);
-    }
-
-    private String gone(String name, String node) {
-      known.remove(node.isEmpty() ? name : name + "@" + node);
-      return line(now(), "gone", name, node, "", "");
-    }
-
-    private static String describeEvent(JsonObject data) {
-      byte[] payload = Base64.getDecoder().decode(text(data, "Detail"));
-      String text = new String(payload, StandardCharsets.UTF_8);
-      return line(text(data, "Time"), text(data, "What"), text(data, "Name"), "", "", text);
+    private void print(List<String> row) {
+      StringBuilder line = new StringBuilder(row.get(0));
+      for (int i = 1; i < row.size(); i++) {
+        line.append(" ".repeat(widths[i - 1] - row.get(i - 1).length() + 2)).append(row.get(i));
+      }
+      out.accept(line.toString().stripTrailing());
     }
 
     private String what(String key) {
@@ -139,20 +160,16 @@ final class WatchCommand implements Callable<Integer> {
       return !ready ? "present" : fresh ? "new" : "changed";
     }
 
+    private static String instanceKey(JsonObject data) {
+      return text(data, "ID") + "@" + text(data, "Node");
+    }
+
     private static String now() {
-      return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+      return TIME.format(Instant.now());
     }
 
     private static String text(JsonObject data, String field) {
       return data.get(field).getAsString();
-    }
-
-    private static String line(String... cells) {
-      Object[] safe = new Object[cells.length];
-      for (int i = 0; i < cells.length; i++) {
-        safe[i] = DisplayText.line(cells[i]);
-      }
-      return String.format(Locale.ROOT, FORMAT, safe).stripTrailing();
     }
   }
 }

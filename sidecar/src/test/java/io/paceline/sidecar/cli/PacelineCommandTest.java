@@ -112,14 +112,11 @@ class PacelineCommandTest {
   }
 
   @Test
-  void help_lists_every_command_and_every_exit_code() {
+  void help_lists_the_commands_and_little_else() {
     assertThat(run("--help")).isZero();
     assertThat(out.toString())
-        .containsSubsequence(
-            "Run an agent:", "validate", "Change services:", "deregister", "Exit codes");
-    for (ExitCode code : ExitCode.values()) {
-      assertThat(out.toString()).contains(code.status() + " ");
-    }
+        .containsSubsequence("Run an agent:", "validate", "Change services:", "deregister")
+        .doesNotContain("Exit codes");
   }
 
   @Test
