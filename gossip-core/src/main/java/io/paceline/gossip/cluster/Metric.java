@@ -81,6 +81,8 @@ public final class Metric {
   public enum Kind {
     /** A count since the start of the node, which never decreases. */
     COUNTER,
+    /** A total duration that never decreases, in nanoseconds. */
+    COUNTER_NANOS,
     /** A current value that can rise and fall. */
     GAUGE,
     /**

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Standard process metrics, named as in the Prometheus client libraries, and {@code target_info}
@@ -28,7 +29,7 @@ final class ProcessMetrics {
           .tag("service_instance_id")
           .tag("service_version");
   private static final MetricFamily CPU =
-      counter("process.cpu.seconds", "CPU time that the agent has used, in whole seconds.");
+      new MetricFamily("process.cpu", Metric.Kind.COUNTER_NANOS, "CPU time that the agent has used.", Map.of());
   private static final MetricFamily START =
       gauge("process.start.time.seconds", "When the agent started, in Unix time.");
   private static final MetricFamily MEMORY =
@@ -59,7 +60,7 @@ final class ProcessMetrics {
     metrics.add(TARGET.of(1, "paceline", node, AgentVersion.text()));
     process
         .totalCpuDuration()
-        .map(Duration::toSeconds)
+        .map(Duration::toNanos)
         .ifPresent(time -> metrics.add(CPU.of(time)));
     process.startInstant().map(Instant::getEpochSecond).ifPresent(at -> metrics.add(START.of(at)));
     residentBytes(metrics);

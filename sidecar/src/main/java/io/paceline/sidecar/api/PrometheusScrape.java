@@ -60,7 +60,8 @@ final class PrometheusScrape {
     String name = first.name().replace('.', '_');
     String help = first.description();
     return switch (first.kind()) {
-      case COUNTER -> counter(CounterSnapshot.builder().name(name).help(help), same);
+      case COUNTER -> counter(CounterSnapshot.builder().name(name).help(help), same, 1);
+      case COUNTER_NANOS -> counter(CounterSnapshot.builder().name(name + "_seconds").help(help), same, NANOS_PER_SECOND);
       case GAUGE ->
           name.endsWith("_info")
               ? info(InfoSnapshot.builder().name(name.replace("_info", "")).help(help), first)
@@ -72,12 +73,12 @@ final class PrometheusScrape {
     };
   }
 
-  private MetricSnapshot counter(CounterSnapshot.Builder family, List<Metric> same) {
+  private MetricSnapshot counter(CounterSnapshot.Builder family, List<Metric> same, double divisor) {
     for (Metric metric : same) {
       family.dataPoint(
           CounterDataPointSnapshot.builder()
               .labels(labels(metric.tags()))
-              .value((double) metric.value())
+              .value(metric.value() / divisor)
               .build());
     }
     return family.build();

@@ -7,6 +7,8 @@ import io.paceline.validation.DisplayText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /**
@@ -22,6 +24,9 @@ public enum LogFormat {
   TEXT,
   /** One object with the fields of Consul's own lines. */
   JSON;
+
+  /** Unlike {@link Instant#toString}, it prints the milliseconds even if they are zero. */
+  private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   /** The event, ended by a line feed. */
   public String line(ILoggingEvent event) {
@@ -51,7 +56,7 @@ public enum LogFormat {
   }
 
   private static String time(ILoggingEvent event) {
-    return Instant.ofEpochMilli(event.getTimeStamp()).toString();
+    return TIME.format(Instant.ofEpochMilli(event.getTimeStamp()));
   }
 
   /** The last part of a logger's name is enough to find the class. */

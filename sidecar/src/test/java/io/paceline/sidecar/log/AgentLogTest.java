@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -38,7 +39,15 @@ class AgentLogTest {
     logger(Level.INFO).info("joined {} of {}", 1, 2);
     assertThat(text())
         .matches(
-            "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{3})?Z \\[INFO] B joined 1 of 2\n");
+            "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z \\[INFO] B joined 1 of 2\n");
+  }
+
+  @Test
+  void a_whole_second_has_milliseconds_too() {
+    LoggingEvent event = new LoggingEvent();
+    event.setLoggerName("B");
+    event.setTimeStamp(1_000);
+    assertThat(LogFormat.TEXT.line(event)).startsWith("1970-01-01T00:00:01.000Z ");
   }
 
   @Test
