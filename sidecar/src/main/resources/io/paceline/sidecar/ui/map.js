@@ -8,9 +8,12 @@ import { memberAddress } from './links.js';
 import { mark } from './status.js';
 import { milliseconds } from './words.js';
 
-const RADIUS = 170;
-const EDGE = 225;
+const RADIUS = 90;
+const HALF_WIDTH = 145;
+const HALF_HEIGHT = 112;
 const LABEL_HEIGHT = 12;
+const LABEL_LENGTH_MAX = 24;
+const LETTER_WIDTH = 6;
 const LARGE = 0.75;
 const SMALL = 0.45;
 const CROWD = 100; // from this many members, dots are drawn small
@@ -45,13 +48,17 @@ export function roundTripMap(members, coordinates, center) {
     { class: 'map' },
     svg(
       'svg',
-      { viewBox: `${-EDGE} -190 ${2 * EDGE} 380`, role: 'img', 'aria-label': described(points, center) },
+      {
+        viewBox: `${-HALF_WIDTH} ${-HALF_HEIGHT} ${2 * HALF_WIDTH} ${2 * HALF_HEIGHT}`,
+        role: 'img',
+        'aria-label': described(points, center),
+      },
       rings(reach, scale),
       points.toReversed().map((point) => spot(point, isTrouble(point) ? LARGE : size)), // the worst on top
       spot({ ...self, x: 0, y: 0, seconds: 0 }, LARGE),
       labels([{ ...self, x: 0, y: 0 }, ...points]),
     ),
-    el('figcaption', {}, `Round-trip times estimated by ${center}. The member list has the values.`),
+    el('figcaption', {}, `Estimated by ${center}`),
   );
 }
 
@@ -94,15 +101,14 @@ function unit(axis) {
   return length > 0 ? axis.map((part) => part / length) : axis;
 }
 
-/** Two or three round figures between the middle and the farthest member. */
+/** Two round figures between the middle and the farthest member. */
 function rings(reach, scale) {
   const steps = [];
   for (let power = 10 ** Math.floor(Math.log10(reach)); steps.length < 3; power /= 10) {
     steps.push(...[5, 2, 1].map((digit) => digit * power).filter((step) => step <= reach));
   }
   return steps
-    .filter((step, i) => i === 0 || i === 2 || scale(step) > RADIUS / 4)
-    .slice(0, 3)
+    .filter((_, i) => i === 0 || i === 2)
     .map((step) =>
       svg(
         'g',
@@ -128,18 +134,38 @@ const spot = ({ name, status, x, y, seconds }, size) =>
     ),
   );
 
-/** Places labels where they cover nothing. An unhealthy member's label may cover other dots. */
+/** Puts each label in the first free place around its dot. An unhealthy member's label may cover other dots. */
 function labels(points) {
-  const covers = (box, x, end, y) => Math.abs(box.y - y) < LABEL_HEIGHT && x < box.end && end > box.x;
+  const dots = points.map(({ x, y }) => ({ start: x - 4, end: x + 4, y }));
   const shown = [];
-  for (const { name, status, x, y } of points) {
-    const width = name.length * 5.6;
-    const start = x + 7 + width > EDGE ? x - 7 - width : x + 7;
-    const box = { name, x: start, y, end: start + width };
-    const free = isTrouble({ status }) || !points.some((other) => covers(box, other.x - 4, other.x + 4, other.y));
-    if (free && !shown.some((other) => covers(box, other.x, other.end, other.y))) {
-      shown.push(box);
+  for (const point of points) {
+    const text = shortened(point.name);
+    const free = places(point, text.length * LETTER_WIDTH).filter((box) => !overlaps(box, shown));
+    const place = free.find((box) => !overlaps(box, dots)) ?? (isTrouble(point) && free[0]);
+    if (place) {
+      shown.push({ ...place, text });
     }
   }
-  return shown.map(({ name, x, y }) => svg('text', { class: 'name', x: x.toFixed(1), y: (y + 3.5).toFixed(1) }, name));
+  return shown.map(({ text, start, end, y }) =>
+    svg('text', { class: 'name', x: ((start + end) / 2).toFixed(1), y: (y + 3.5).toFixed(1) }, text),
+  );
 }
+
+/** The boxes to the right, to the left, below and above a dot, moved sideways to stay inside the map. */
+const places = ({ x, y }, width) =>
+  [
+    [x + 7, y],
+    [x - 7 - width, y],
+    [x - width / 2, y + LABEL_HEIGHT + 2],
+    [x - width / 2, y - LABEL_HEIGHT - 2],
+  ].map(([wanted, middle]) => {
+    const start = Math.max(-HALF_WIDTH, Math.min(wanted, HALF_WIDTH - width));
+    return { start, end: start + width, y: middle };
+  });
+
+const overlaps = (box, others) =>
+  others.some(({ start, end, y }) => Math.abs(box.y - y) < LABEL_HEIGHT && start < box.end && end > box.start);
+
+/** Keeps both ends, because generated names differ in their suffix. */
+const shortened = (name) =>
+  name.length <= LABEL_LENGTH_MAX ? name : `${name.slice(0, LABEL_LENGTH_MAX - 9)}…${name.slice(-8)}`;

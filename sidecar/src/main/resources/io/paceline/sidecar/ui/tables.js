@@ -49,7 +49,11 @@ const tableRow = (columns, row) =>
     'tr',
     { key: JSON.stringify([row.node, row.service, row.name]) },
     columns.map((column, i) =>
-      el(i === 0 ? 'th' : 'td', { scope: i === 0 && 'row', class: column.class }, column.cell(row)),
+      el(
+        i === 0 ? 'th' : 'td',
+        { scope: i === 0 && 'row', class: column.class, 'data-label': column.title },
+        column.cell(row),
+      ),
     ),
   );
 
