@@ -58,7 +58,11 @@ public final class ServiceRegistration implements AutoCloseable {
     } catch (TimeoutException e) {
       String reason = owner.consulProblem().map(problem -> ": " + problem).orElse("");
       throw new TimeoutException(
-          "Consul has not accepted instance " + id() + " within " + DisplayText.of(timeout) + reason);
+          "Consul has not accepted instance "
+              + id()
+              + " within "
+              + DisplayText.of(timeout)
+              + reason);
     } catch (ExecutionException e) {
       Throwable cause = requireNonNull(e.getCause());
       String text = "could not register instance " + id() + " in Consul: " + cause.getMessage();

@@ -100,7 +100,11 @@ public abstract class CheckReport {
   /** Returns the check as text. The definition is omitted, because it may hold secrets. */
   @Override
   public final String toString() {
-    return "check %s (%s)%s".formatted(id(), status().name().toLowerCase(Locale.ROOT), output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
+    return "check %s (%s)%s"
+        .formatted(
+            id(),
+            status().name().toLowerCase(Locale.ROOT),
+            output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 
   /** A builder for {@link CheckReport}. Not thread-safe. */

@@ -65,7 +65,7 @@ public abstract class NodeEntry {
   /** Returns a one-line summary for logs, such as {@code a at 10.0.0.1 in dc1}. */
   @Override
   public final String toString() {
-return name() + " at " + address() + " in " + datacenter() + (crashed() ? " (crashed)" : "");
+    return name() + " at " + address() + " in " + datacenter() + (crashed() ? " (crashed)" : "");
   }
 
   /** A builder for {@link NodeEntry}. Not thread-safe. */

@@ -80,10 +80,13 @@ public abstract class ServiceEntry {
     return URI.create(scheme + "://" + HostAndPort.of(address(), port()) + "/");
   }
 
-  /** Returns a one-line summary for logs, such as {@code web/web-1 at 10.0.0.1:80 on a (passing, stale)}. */
+  /**
+   * Returns a one-line summary for logs, such as {@code web/web-1 at 10.0.0.1:80 on a (passing,
+   * stale)}.
+   */
   @Override
   public final String toString() {
-String flags = (suspect() ? ", suspect" : "") + (isStale() ? ", stale" : "");
-return instance().describe("at " + HostAndPort.of(address(), port()), flags);
+    String flags = (suspect() ? ", suspect" : "") + (isStale() ? ", stale" : "");
+    return instance().describe("at " + HostAndPort.of(address(), port()), flags);
   }
 }

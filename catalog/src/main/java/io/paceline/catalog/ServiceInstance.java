@@ -118,12 +118,21 @@ public abstract class ServiceInstance {
   /** Returns a one-line summary for logs, such as {@code web/web-1 at 10.0.0.1:80 (passing)}. */
   @Override
   public final String toString() {
-return describe(address().map(host -> "at " + HostAndPort.of(host, port())).orElse("at port " + port()), "");
+    return describe(
+        address().map(host -> "at " + HostAndPort.of(host, port())).orElse("at port " + port()),
+        "");
   }
 
   /** Leaves out meta, attributes and checks, which can be long and may hold secrets. */
   final String describe(String location, String flags) {
-    return "%s %s%s (%s%s%s)".formatted(id().equals(service()) ? id() : service() + "/" + id(), location, node().map(name -> " on " + name).orElse(""), health().name().toLowerCase(Locale.ROOT), drainingUntil().isPresent() ? ", draining" : "", flags);
+    return "%s %s%s (%s%s%s)"
+        .formatted(
+            id().equals(service()) ? id() : service() + "/" + id(),
+            location,
+            node().map(name -> " on " + name).orElse(""),
+            health().name().toLowerCase(Locale.ROOT),
+            drainingUntil().isPresent() ? ", draining" : "",
+            flags);
   }
 
   /**

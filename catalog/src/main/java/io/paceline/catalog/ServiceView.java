@@ -86,7 +86,8 @@ public abstract class ServiceView {
   /** Returns a one-line summary for logs, such as {@code web: 3 instances (current)}. */
   @Override
   public final String toString() {
-int count = entries().size();
-return "%s: %s %s (%s)".formatted(service(), count, count == 1 ? "instance" : "instances", freshness());
+    int count = entries().size();
+    return "%s: %s %s (%s)"
+        .formatted(service(), count, count == 1 ? "instance" : "instances", freshness());
   }
 }

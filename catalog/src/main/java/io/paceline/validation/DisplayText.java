@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Formats values for people to read.
  *
- * <p>It also sanitizes text from peers and clients for terminals, logs and the agent's page. Control
- * characters could inject terminal commands or forge log lines. Format characters, including
- * bidirectional controls, could make one name look like another (Unicode TR 36, section 2.5).
+ * <p>It also sanitizes text from peers and clients for terminals, logs and the agent's page.
+ * Control characters could inject terminal commands or forge log lines. Format characters,
+ * including bidirectional controls, could make one name look like another (Unicode TR 36, section
+ * 2.5).
  */
 public final class DisplayText {
   private static final int EXCERPT_MAX = 200;
@@ -35,7 +36,8 @@ public final class DisplayText {
       return compressed(ip);
     }
     if (value instanceof InetSocketAddress socket) {
-      String host = socket.isUnresolved() ? socket.getHostString() : compressed(socket.getAddress());
+      String host =
+          socket.isUnresolved() ? socket.getHostString() : compressed(socket.getAddress());
       return Names.urlHost(host) + ":" + socket.getPort();
     }
     return String.valueOf(value);
@@ -48,7 +50,9 @@ public final class DisplayText {
       return whole % 3_600 == 0 ? duration.toHours() + " h" : duration.toMinutes() + " min";
     }
     BigDecimal seconds =
-        BigDecimal.valueOf(whole).add(BigDecimal.valueOf(duration.toNanosPart(), 9)).stripTrailingZeros();
+        BigDecimal.valueOf(whole)
+            .add(BigDecimal.valueOf(duration.toNanosPart(), 9))
+            .stripTrailingZeros();
     return duration.isZero() || seconds.abs().compareTo(BigDecimal.ONE) >= 0
         ? seconds.toPlainString() + " s"
         : seconds.movePointRight(3).toPlainString() + " ms";

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Test;
 class ModelTextTest {
   private final NodeEntry node = NodeEntry.builder("a", "10.0.0.1", "dc1").build();
   private final ServiceInstance instance =
-      ServiceInstance.builder("web", 80).id("web-1").meta(Map.of("password", "secret")).build();
+      ServiceInstance.builder("web")
+          .port(80)
+          .id("web-1")
+          .meta(Map.of("password", "secret"))
+          .build();
 
   @Test
   void an_entry_prints_its_name_address_and_state_but_no_meta() {

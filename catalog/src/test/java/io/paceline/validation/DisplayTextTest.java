@@ -50,13 +50,35 @@ class DisplayTextTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT0S, 0 s", "PT0.15S, 150 ms", "PT-0.001S, -1 ms", "PT0.0000005S, 0.0005 ms", "PT10S, 10 s", "PT90S, 90 s", "PT60.001S, 60.001 s", "PT90M, 90 min", "P1D, 24 h", "PT9223372036854775807S, 9223372036854775807 s"})
+  @CsvSource({
+    "PT0S, 0 s",
+    "PT0.15S, 150 ms",
+    "PT-0.001S, -1 ms",
+    "PT0.0000005S, 0.0005 ms",
+    "PT10S, 10 s",
+    "PT90S, 90 s",
+    "PT60.001S, 60.001 s",
+    "PT90M, 90 min",
+    "P1D, 24 h",
+    "PT9223372036854775807S, 9223372036854775807 s"
+  })
   void a_duration_has_a_unit_and_is_not_rounded(Duration duration, String text) {
     assertThat(DisplayText.of(duration)).isEqualTo(text);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.0.0.0", "::", "::1", "fd00::", "fe80::1%7", "2001:db8:0:1:1:1:1:1", "2001:0:0:1::1", "2001:db8::1:0:0:1", "::1:0:0:1:10:0"})
+  @ValueSource(
+      strings = {
+        "0.0.0.0",
+        "::",
+        "::1",
+        "fd00::",
+        "fe80::1%7",
+        "2001:db8:0:1:1:1:1:1",
+        "2001:0:0:1::1",
+        "2001:db8::1:0:0:1",
+        "::1:0:0:1:10:0"
+      })
   void an_ip_address_has_the_form_of_rfc_5952(String text) throws UnknownHostException {
     assertThat(DisplayText.of(InetAddress.getByName(text))).isEqualTo(text);
   }

@@ -187,7 +187,8 @@ public abstract class GossipConfig {
   /** Returns the settings as text. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
-    return "GossipConfig[name=%s, bind=%s, seeds=%s]".formatted(name(), DisplayText.of(bind()), seeds());
+    return "GossipConfig[name=%s, bind=%s, seeds=%s]"
+        .formatted(name(), DisplayText.of(bind()), seeds());
   }
 
   // ---- the settings of each layer ----

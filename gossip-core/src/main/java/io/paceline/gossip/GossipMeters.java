@@ -112,7 +112,10 @@ public final class GossipMeters implements MeterBinder {
         case COUNTER -> count(metric.name(), metric.description(), tags, key);
         case COUNTER_NANOS ->
             FunctionCounter.builder(metric.name(), this, self -> self.value(key) / 1e9)
-                .baseUnit("seconds").description(metric.description()).tags(tags).register(registry);
+                .baseUnit("seconds")
+                .description(metric.description())
+                .tags(tags)
+                .register(registry);
         // Micrometer has no function-based histogram, so the buckets are counters.
         case BUCKET -> count(metric.name() + ".bucket", metric.description(), tags, key);
         case SUM_NANOS -> time(metric.description(), tags, key);

@@ -46,6 +46,7 @@ public abstract class CheckResult {
   /** Returns the status and the beginning of the output, on one line. */
   @Override
   public final String toString() {
-return status().name().toLowerCase(Locale.ROOT) + (output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
+    return status().name().toLowerCase(Locale.ROOT)
+        + (output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 }

@@ -90,7 +90,8 @@ public abstract class ConsulCatalogConfig {
     public ConsulCatalogConfig build() {
       ConsulCatalogConfig config = autoBuild();
       if (config.maxStale().compareTo(Duration.ofSeconds(1)) < 0) {
-        throw new IllegalArgumentException("maxStale (" + DisplayText.of(config.maxStale()) + ") must be >= 1 s");
+        throw new IllegalArgumentException(
+            "maxStale (" + DisplayText.of(config.maxStale()) + ") must be >= 1 s");
       }
       Arguments.positive("idle", config.idle());
       return config;

@@ -166,7 +166,8 @@ public abstract class RegistrationConfig {
       }
       Duration ttl = config.sessionTtl();
       if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
-        throw new IllegalArgumentException("sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
+        throw new IllegalArgumentException(
+            "sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
       }
       if (config.expectedProcesses() < 1) {
         throw new IllegalArgumentException(

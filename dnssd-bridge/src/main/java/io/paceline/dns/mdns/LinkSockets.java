@@ -98,7 +98,10 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
           add(device, address);
         }
       } catch (IOException e) {
-        log.debug("could not use {} for mDNS; retrying: {}", DisplayText.of(address.address()), e.toString());
+        log.debug(
+            "could not use {} for mDNS; retrying: {}",
+            DisplayText.of(address.address()),
+            e.toString());
         closeAll(channels.subList(opened, channels.size()));
         failure = e;
       }

@@ -85,7 +85,7 @@ final class MdnsLink implements AutoCloseable {
       sockets.close();
       if (!e.toString().equals(lastError)) {
         lastError = e.toString();
-        String address = configured.getHostAddress();
+        String address = DisplayText.of(configured);
         log.warn("could not use mDNS on {}; retrying: {}", address, e.getMessage());
       }
     }
@@ -127,7 +127,10 @@ final class MdnsLink implements AutoCloseable {
     } catch (WireParseException e) {
       malformed++;
       if (malformedLogs.tryTake(System.nanoTime())) {
-        log.warn("dropped a malformed mDNS packet from {} ({} in all)", DisplayText.of(from.address()), malformed);
+        log.warn(
+            "dropped a malformed mDNS packet from {} ({} in all)",
+            DisplayText.of(from.address()),
+            malformed);
       }
     }
   }

@@ -84,7 +84,13 @@ public abstract class Member {
   /** Returns a one-line summary for logs, such as {@code a at 10.0.0.1:7946 (alive, suspect)}. */
   @Override
   public final String toString() {
-return "%s at %s (%s%s%s)".formatted(name(), DisplayText.of(address()), status().name().toLowerCase(Locale.ROOT), suspect() ? ", suspect" : "", crashed() ? ", crashed" : "");
+    return "%s at %s (%s%s%s)"
+        .formatted(
+            name(),
+            DisplayText.of(address()),
+            status().name().toLowerCase(Locale.ROOT),
+            suspect() ? ", suspect" : "",
+            crashed() ? ", crashed" : "");
   }
 
   /** A builder for {@link Member}. Not thread-safe. */

@@ -64,7 +64,7 @@ public abstract class QueryRequest {
   /** Returns a one-line summary for logs, without the payload. */
   @Override
   public final String toString() {
-return "query " + name() + " (" + payload().size() + " bytes)";
+    return "query " + name() + " (" + payload().size() + " bytes)";
   }
 
   /** A builder for {@link QueryRequest} (Serf: {@code QueryParam}). Not thread-safe. */
@@ -136,7 +136,8 @@ return "query " + name() + " (" + payload().size() + " bytes)";
 
     private static void checkTimeout(Duration timeout) {
       boolean valid = timeout.compareTo(Duration.ZERO) > 0 && timeout.compareTo(TIMEOUT_MAX) <= 0;
-      Arguments.require(valid, "query timeout", timeout, "be positive and <= " + DisplayText.of(TIMEOUT_MAX));
+      Arguments.require(
+          valid, "query timeout", timeout, "be positive and <= " + DisplayText.of(TIMEOUT_MAX));
     }
 
     abstract Builder name(String value);

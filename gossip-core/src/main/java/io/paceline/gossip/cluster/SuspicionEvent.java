@@ -69,6 +69,12 @@ public abstract class SuspicionEvent {
   /** Returns a one-line summary for logs. */
   @Override
   public final String toString() {
-return "%s %s%s (incarnation %s)%s".formatted(at(), kind(), by().map(member -> " by " + member).orElse(""), incarnation(), detail().map(text -> ": " + DisplayText.excerpt(text)).orElse(""));
+    return "%s %s%s (incarnation %s)%s"
+        .formatted(
+            at(),
+            kind(),
+            by().map(member -> " by " + member).orElse(""),
+            incarnation(),
+            detail().map(text -> ": " + DisplayText.excerpt(text)).orElse(""));
   }
 }

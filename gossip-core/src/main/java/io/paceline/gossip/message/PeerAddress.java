@@ -1,6 +1,5 @@
 package io.paceline.gossip.message;
 
-import io.paceline.catalog.HostAndPort;
 import io.paceline.validation.Arguments;
 import io.paceline.validation.DisplayText;
 import java.net.Inet6Address;

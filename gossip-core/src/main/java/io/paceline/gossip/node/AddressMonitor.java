@@ -115,13 +115,15 @@ public final class AddressMonitor implements AutoCloseable {
     Optional<InetAddress> found = find();
     if (found.isEmpty()) {
       if (!warned) {
-        LOG.warn("this host has lost the address {}; waiting for another one", DisplayText.of(lost));
+        LOG.warn(
+            "this host has lost the address {}; waiting for another one", DisplayText.of(lost));
       }
       warned = true;
       return;
     }
     InetAddress next = found.get();
-    LOG.info("this host has lost the address {}; using {}", DisplayText.of(lost), DisplayText.of(next));
+    LOG.info(
+        "this host has lost the address {}; using {}", DisplayText.of(lost), DisplayText.of(next));
     others.onAddressReplaced(lost, next);
     if (!isWildcard()) {
       driver.rebind(next);

@@ -56,7 +56,11 @@ public record SwimConfig(
       Arguments.positive("probe timeout", timeout);
       if (timeout.compareTo(interval) >= 0) {
         throw new IllegalArgumentException(
-            "probe timeout (" + DisplayText.of(timeout) + ") must be < probe interval (" + DisplayText.of(interval) + ")");
+            "probe timeout ("
+                + DisplayText.of(timeout)
+                + ") must be < probe interval ("
+                + DisplayText.of(interval)
+                + ")");
       }
       requireAtLeast("indirect checks", indirectChecks, 0);
       requireAtLeast("health multiplier maximum", healthMultiplierMax, 1);

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ final class UnreachableAddress {
           "this node advertises an address at which other members cannot reach it, {}; they receive"
               + " its packets from {}: advertise an address that they can reach",
           core.localAddress(),
-          seen.host());
+          DisplayText.of(seen.ip()));
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.gossip.message.PeerAddress;
 import io.paceline.validation.DisplayText;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

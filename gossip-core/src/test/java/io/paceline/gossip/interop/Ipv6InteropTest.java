@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Interop
 final class Ipv6InteropTest {
   private static final byte[] KEY = new byte[16];
-  private static final String LOOPBACK = "[0:0:0:0:0:0:0:1]"; // as Java writes it
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder; // the logs of the agents: wanted after a failure
@@ -87,7 +86,7 @@ final class Ipv6InteropTest {
     awaitStatus(node, "first", MemberStatus.ALIVE);
     first.awaitStatus("node", "alive");
     assertThat(PeerAddress.of(node.member("first").orElseThrow().address()))
-        .hasToString(first.seed().replace("[::1]", LOOPBACK));
+        .hasToString(first.seed());
 
     SerfAgent second = agent(serf, "second", "[::1]");
     second.join(seed("[::1]", node));
@@ -128,7 +127,7 @@ final class Ipv6InteropTest {
       awaitStatus(six, name, MemberStatus.ALIVE);
     }
     assertThat(PeerAddress.of(four.member("node6").orElseThrow().address()))
-        .hasToString(seed(LOOPBACK, six));
+        .hasToString(seed("[::1]", six));
     assertThat(PeerAddress.of(six.member("serf4").orElseThrow().address())).hasToString(seed);
     // each has probed each of the others directly
     await().until(() -> rtts(four) == 3 && rtts(six) == 3);

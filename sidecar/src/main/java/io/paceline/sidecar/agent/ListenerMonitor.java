@@ -56,8 +56,7 @@ final class ListenerMonitor implements AutoCloseable {
           LocalAddress.all().contains(bound) ? Optional.empty() : LocalAddress.findPresent(network);
       if (next.isPresent()) {
         rebind.to(next.get());
-        log.info(
-            "moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));
+        log.info("moved {} from {} to {}", what, DisplayText.of(bound), DisplayText.of(next.get()));
       }
     } catch (IOException | RuntimeException e) {
       log.warn("could not move {} to the new address; retrying in {} s", what, INTERVAL_SECONDS, e);

@@ -29,7 +29,8 @@ final class ProcessMetrics {
           .tag("service_instance_id")
           .tag("service_version");
   private static final MetricFamily CPU =
-      new MetricFamily("process.cpu", Metric.Kind.COUNTER_NANOS, "CPU time that the agent has used.", Map.of());
+      new MetricFamily(
+          "process.cpu", Metric.Kind.COUNTER_NANOS, "CPU time that the agent has used.", Map.of());
   private static final MetricFamily START =
       gauge("process.start.time.seconds", "When the agent started, in Unix time.");
   private static final MetricFamily MEMORY =
@@ -58,10 +59,7 @@ final class ProcessMetrics {
     ProcessHandle.Info process = ProcessHandle.current().info();
     List<Metric> metrics = new ArrayList<>();
     metrics.add(TARGET.of(1, "paceline", node, AgentVersion.text()));
-    process
-        .totalCpuDuration()
-        .map(Duration::toNanos)
-        .ifPresent(time -> metrics.add(CPU.of(time)));
+    process.totalCpuDuration().map(Duration::toNanos).ifPresent(time -> metrics.add(CPU.of(time)));
     process.startInstant().map(Instant::getEpochSecond).ifPresent(at -> metrics.add(START.of(at)));
     residentBytes(metrics);
     Runtime runtime = Runtime.getRuntime();

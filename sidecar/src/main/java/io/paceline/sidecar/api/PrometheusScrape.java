@@ -61,7 +61,9 @@ final class PrometheusScrape {
     String help = first.description();
     return switch (first.kind()) {
       case COUNTER -> counter(CounterSnapshot.builder().name(name).help(help), same, 1);
-      case COUNTER_NANOS -> counter(CounterSnapshot.builder().name(name + "_seconds").help(help), same, NANOS_PER_SECOND);
+      case COUNTER_NANOS ->
+          counter(
+              CounterSnapshot.builder().name(name + "_seconds").help(help), same, NANOS_PER_SECOND);
       case GAUGE ->
           name.endsWith("_info")
               ? info(InfoSnapshot.builder().name(name.replace("_info", "")).help(help), first)
@@ -73,7 +75,8 @@ final class PrometheusScrape {
     };
   }
 
-  private MetricSnapshot counter(CounterSnapshot.Builder family, List<Metric> same, double divisor) {
+  private MetricSnapshot counter(
+      CounterSnapshot.Builder family, List<Metric> same, double divisor) {
     for (Metric metric : same) {
       family.dataPoint(
           CounterDataPointSnapshot.builder()

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import io.netty.util.NetUtil;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;

@@ -8,14 +8,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -119,7 +117,13 @@ final class WatchCommand implements Callable<Integer> {
           add(now(), "gone", text(data, "Name"));
         }
         case "service" ->
-            add(now(), what(instanceKey(data)), text(data, "ID"), text(data, "Node"), ServicesCommand.address(data), ServicesCommand.status(data));
+            add(
+                now(),
+                what(instanceKey(data)),
+                text(data, "ID"),
+                text(data, "Node"),
+                ServicesCommand.address(data),
+                ServicesCommand.status(data));
         case "service-gone" -> {
           known.remove(instanceKey(data));
           add(now(), "gone", text(data, "ID"), text(data, "Node"));
@@ -127,7 +131,11 @@ final class WatchCommand implements Callable<Integer> {
         case "happened" -> {
           byte[] payload = Base64.getDecoder().decode(text(data, "Detail"));
           // The agent replays earlier events, so their time includes the date.
-          add(text(data, "Time"), text(data, "What"), text(data, "Name"), new String(payload, StandardCharsets.UTF_8));
+          add(
+              text(data, "Time"),
+              text(data, "What"),
+              text(data, "Name"),
+              new String(payload, StandardCharsets.UTF_8));
         }
         case "freshness" -> add(now(), text(data, "State"), "(catalog) " + text(data, "Reason"));
         case "ready" -> ready = true;

@@ -26,7 +26,8 @@ public enum LogFormat {
   JSON;
 
   /** Unlike {@link Instant#toString}, it prints the milliseconds even if they are zero. */
-  private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   /** The event, ended by a line feed. */
   public String line(ILoggingEvent event) {

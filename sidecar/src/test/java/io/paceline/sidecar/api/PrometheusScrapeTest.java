@@ -42,7 +42,7 @@ class PrometheusScrapeTest {
     List<Metric> metrics =
         List.of(
             Metric.of("x.lag", "What it means.", Map.of(), Kind.GAUGE_NANOS, 1_500_000_000),
-Metric.of("x.cpu", "What it means.", Map.of(), Kind.COUNTER_NANOS, 250_000_000),
+            Metric.of("x.cpu", "What it means.", Map.of(), Kind.COUNTER_NANOS, 250_000_000),
             Metric.of("target.info", "What it means.", Map.of("a", "b"), Kind.GAUGE, 1));
 
     assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())

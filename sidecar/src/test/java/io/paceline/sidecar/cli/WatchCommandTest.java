@@ -44,7 +44,8 @@ class WatchCommandTest {
   void columns_are_as_wide_as_their_values() {
     List<String> lines = new ArrayList<>();
     WatchCommand.WatchTable table = new WatchCommand.WatchTable("members", lines::add);
-    String member = "{'Name': 'orders-7d9f8b6c5-x2x4z', 'Addr': '10.0.0.1', 'Port': 7946, 'Status': 1}";
+    String member =
+        "{'Name': 'orders-7d9f8b6c5-x2x4z', 'Addr': '10.0.0.1', 'Port': 7946, 'Status': 1}";
 
     table.onEvent("member", JsonParser.parseString(member).getAsJsonObject());
     table.onEvent("ready", new JsonObject());

@@ -38,8 +38,7 @@ class AgentLogTest {
   void line_has_time_level_class_and_message() {
     logger(Level.INFO).info("joined {} of {}", 1, 2);
     assertThat(text())
-        .matches(
-            "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z \\[INFO] B joined 1 of 2\n");
+        .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z \\[INFO] B joined 1 of 2\n");
   }
 
   @Test
