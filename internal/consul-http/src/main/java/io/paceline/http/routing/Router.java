@@ -7,6 +7,7 @@ import io.paceline.consul.json.UnsupportedFieldException;
 import io.paceline.http.access.Right;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,8 +30,16 @@ public final class Router implements HttpHandler {
   private static final String ANY = "*";
 
   private record Route(String method, boolean alsoPost, Right right, HttpHandler handler) {
+    List<String> methods() {
+      // Probes such as wget --spider send HEAD. The API rejects it, as Consul does.
+      if (method.equals("GET") && right == Right.NONE) {
+        return List.of(method, "HEAD");
+      }
+      return alsoPost ? List.of(method, "POST") : List.of(method);
+    }
+
     boolean takes(String asked) {
-      return method.equals(ANY) || method.equals(asked) || (alsoPost && asked.equals("POST"));
+      return method.equals(ANY) || methods().contains(asked);
     }
   }
 
@@ -106,9 +115,7 @@ public final class Router implements HttpHandler {
   }
 
   private static String allow(Route route) {
-    return route.method().equals(ANY)
-        ? "OPTIONS,GET,PUT,DELETE"
-        : "OPTIONS," + route.method() + (route.alsoPost() ? ",POST" : "");
+    return route.method().equals(ANY) ? "OPTIONS,GET,PUT,DELETE" : "OPTIONS," + String.join(",", route.methods());
   }
 
   private static HttpReply failed(String method, String path, Throwable failure) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class RouterTest {
   private final Router router =
       Router.builder()
+          .get("/healthz", Right.NONE, call -> echo("ok", call))
           .get("/v1/things", Right.READ, call -> echo("things", call))
           .get("/v1/thing/", Right.READ, call -> echo("thing", call))
           .put("/v1/thing/register", Right.OPERATE, call -> echo("register", call))
@@ -56,6 +57,13 @@ class RouterTest {
     assertThat(reply.status()).isEqualTo(405);
     assertThat(reply.headers()).containsEntry("Allow", "OPTIONS,PUT");
     assertThat(reply.body().utf8()).isEqualTo("method POST not allowed");
+  }
+
+  @Test
+  void only_routes_that_need_no_token_accept_head() {
+    assertThat(reply("HEAD", "/healthz").status()).isEqualTo(200);
+    assertThat(reply("OPTIONS", "/healthz").headers()).containsEntry("Allow", "OPTIONS,GET,HEAD");
+    assertThat(reply("HEAD", "/v1/things").status()).isEqualTo(405);
   }
 
   @Test
