@@ -106,6 +106,21 @@ class PageIT {
   }
 
   @Test
+  void the_map_labels_members_that_are_close_together() {
+    open("#/");
+    Object labels =
+        browser.run(
+            """
+            const at = (x) => ({ Vec: [x, 0], Height: 0, Adjustment: 0 });
+            const places = new Map([['a', at(0)], ['b', at(0.001)], ['c', at(0.0012)]]);
+            const members = [...places.keys()].map((name) => ({ name, status: 'alive' }));
+            return import('/ui/map.js').then(({ roundTripMap }) =>
+                roundTripMap(members, places, 'a').querySelectorAll('.name').length);
+            """);
+    assertThat(labels).isEqualTo(3L);
+  }
+
+  @Test
   void draining_instance_is_marked_and_not_counted() {
     CatalogCalls api = new CatalogCalls();
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\"}");
