@@ -156,8 +156,7 @@ const places = ({ x, y }, width) =>
   [
     [x + 7, y],
     [x - 7 - width, y],
-    [x - width / 2, y + LABEL_HEIGHT + 2],
-    [x - width / 2, y - LABEL_HEIGHT - 2],
+    ...[1, -1, 2, -2].map((line) => [x - width / 2, y + line * (LABEL_HEIGHT + 1)]),
   ].map(([wanted, middle]) => {
     const start = Math.max(-HALF_WIDTH, Math.min(wanted, HALF_WIDTH - width));
     return { start, end: start + width, y: middle };
