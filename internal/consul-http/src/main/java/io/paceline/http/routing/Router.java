@@ -115,7 +115,9 @@ public final class Router implements HttpHandler {
   }
 
   private static String allow(Route route) {
-    return route.method().equals(ANY) ? "OPTIONS,GET,PUT,DELETE" : "OPTIONS," + String.join(",", route.methods());
+    return route.method().equals(ANY)
+        ? "OPTIONS,GET,PUT,DELETE"
+        : "OPTIONS," + String.join(",", route.methods());
   }
 
   private static HttpReply failed(String method, String path, Throwable failure) {
