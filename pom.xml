@@ -513,6 +513,17 @@
     </profile>
 
     <profile>
+      <!-- The tests that need only Consul's HTTP API. Testcontainers runs the servers in the developer's own Docker. -->
+      <id>consul-docker</id>
+      <properties>
+        <paceline.suite>interop</paceline.suite>
+        <test.tags>consul-over-http &amp; !extended</test.tags>
+        <paceline.consul.image>hashicorp/consul:1.14.11</paceline.consul.image>
+        <argLine>-Dpaceline.consul.image=${paceline.consul.image}</argLine>
+      </properties>
+    </profile>
+
+    <profile>
       <!-- The slow tests, and the long form of the randomized tests. .ci/extended runs them in parts. -->
       <id>extended</id>
       <properties>

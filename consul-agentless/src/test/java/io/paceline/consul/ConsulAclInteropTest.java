@@ -11,8 +11,8 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.reap.FencedWrites;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A real server that denies whatever no rule allows: the rules are the documented ones. */
-@Interop
+@ConsulOverHttp
 final class ConsulAclInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MAY_READ =

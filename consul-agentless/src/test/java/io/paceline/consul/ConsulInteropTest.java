@@ -24,7 +24,7 @@ import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.FencedWrites;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.testing.Interop;
+import io.paceline.testing.ConsulOverHttp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.TestInstance;
  * memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Interop
+@ConsulOverHttp
 class ConsulInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

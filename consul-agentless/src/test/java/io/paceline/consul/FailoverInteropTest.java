@@ -10,8 +10,8 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Three real servers, killed one by one under a query for all of 50 services and a query for one.
  */
-@Interop
+@ConsulOverHttp
 final class FailoverInteropTest {
   private static final Logger log = LoggerFactory.getLogger(FailoverInteropTest.class);
   private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -16,9 +16,9 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
-import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -144,7 +144,7 @@ final class ConsulContractTest {
   }
 
   @Test
-  @Interop
+  @ConsulOverHttp
   void the_model_behaves_as_one_server_does() throws Exception {
     startWithAcls();
     compareReads("the start");

@@ -7,8 +7,8 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client without a token reads a real server whose ACLs hide the service "db" from it. */
-@Interop
+@ConsulOverHttp
 final class TokenlessAclInteropTest {
   private static final String ACLS =
       """

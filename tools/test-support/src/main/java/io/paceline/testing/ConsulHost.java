@@ -7,6 +7,9 @@ interface ConsulHost {
   /** Host and port at which its HTTP API is reached. */
   String http();
 
+  /** The address at which other agents join its LAN pool. */
+  String gossip();
+
   boolean isRunning();
 
   String log();

@@ -19,9 +19,9 @@ import java.util.Optional;
 
 /**
  * A real Consul: a server in development mode, a cluster of servers with data directories, or a
- * client agent. If the program is installed (see {@link RealProgram}), it runs as a process on free
- * loopback ports. Otherwise a development server runs in a container if {@code
- * -Dpaceline.consul.image} names an image. With neither, the calling test fails.
+ * client agent. It runs as a process on free loopback ports (see {@link RealProgram}). If {@code
+ * -Dpaceline.consul.image} names an image, servers run in the developer's Docker instead, and only
+ * their HTTP API is reachable.
  *
  * <p>Development mode keeps everything in memory and gossips with very short timers: for timing
  * tests, use a cluster.
@@ -29,6 +29,8 @@ import java.util.Optional;
 public final class ConsulProcess implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final Optional<String> IMAGE =
+      Optional.ofNullable(System.getProperty("paceline.consul.image"));
   private static final String SETTINGS =
       "-hcl=connect{enabled=false} limits{http_max_conns_per_client=2000}"
           + " performance{raft_multiplier=1} disable_update_check=true";
@@ -51,20 +53,15 @@ public final class ConsulProcess implements AutoCloseable {
    * @param options additional command-line arguments
    */
   public static ConsulProcess startDev(String... options) throws IOException {
-    Optional<String> image = Optional.ofNullable(System.getProperty("paceline.consul.image"));
-    if (image.isPresent() && !RealProgram.CONSUL.isHere()) {
-      return startContained(image, options);
+    if (IMAGE.isPresent()) {
+      return startContained(options);
     }
     return start("srv1", dev(options), ProcessHost.freePorts()).ready();
   }
 
-  /** Starts a development server with Testcontainers, in an image built from the local program. */
+  /** Starts a development server with Testcontainers, even if no image is configured. */
   public static ConsulProcess startContained(String... options) {
-    return startContained(Optional.empty(), options);
-  }
-
-  private static ConsulProcess startContained(Optional<String> image, String... options) {
-    ConsulHost container = ContainerHost.start(image, "srv1", dev(options));
+    ConsulHost container = ContainerHost.start(IMAGE, "srv1", dev(options));
     return new ConsulProcess("srv1", container, List.of()).ready();
   }
 
@@ -84,23 +81,26 @@ public final class ConsulProcess implements AutoCloseable {
 
   /** Starts a cluster of this many servers and waits for a leader. */
   public static List<ConsulProcess> startCluster(int servers) throws IOException {
-    List<List<Integer>> ports = new ArrayList<>();
-    for (int i = 0; i < servers; i++) {
-      ports.add(ProcessHost.freePorts());
-    }
+    List<String> words =
+        new ArrayList<>(List.of("-server", SETTINGS, "-bootstrap-expect=" + servers));
     List<ConsulProcess> cluster = new ArrayList<>();
-    for (int i = 0; i < servers; i++) {
-      List<String> words =
-          new ArrayList<>(List.of("-server", SETTINGS, "-bootstrap-expect=" + servers));
-      ports.forEach(other -> words.addAll(join(other)));
-      cluster.add(start("srv" + (i + 1), words, ports.get(i)));
+    for (int i = 1; i <= servers; i++) {
+      String node = "srv" + i;
+      ConsulProcess server =
+          IMAGE.isPresent()
+              ? new ConsulProcess(node, ContainerHost.start(IMAGE, node, words), List.of())
+              : start(node, words, ProcessHost.freePorts());
+      cluster.add(server);
+      if (i == 1) {
+        words.addAll(server.join());
+      }
     }
     return cluster.stream().map(ConsulProcess::ready).toList();
   }
 
   /** Starts a client agent, as Consul users run on each host. */
   public static ConsulProcess startClient(String node, ConsulProcess server) throws IOException {
-    List<String> words = new ArrayList<>(join(server.ports));
+    List<String> words = new ArrayList<>(server.join());
     words.add(SETTINGS);
     return start(node, words, ProcessHost.freePorts()).ready();
   }
@@ -113,8 +113,9 @@ public final class ConsulProcess implements AutoCloseable {
         "-retry-interval-wan=1s");
   }
 
-  private static List<String> join(List<Integer> ports) {
-    return List.of("-retry-join=127.0.0.1:" + ports.get(2), "-retry-interval=1s");
+  /** The options with which another agent joins this one. */
+  private List<String> join() {
+    return List.of("-retry-join=" + host.gossip(), "-retry-interval=1s");
   }
 
   private static ConsulProcess start(String node, List<String> words, List<Integer> ports)
@@ -226,7 +227,7 @@ public final class ConsulProcess implements AutoCloseable {
 
   /** Whether it reports itself as the leader. */
   public boolean isLeader() throws IOException {
-    return get("/v1/status/leader").equals("\"127.0.0.1:" + serverPort() + "\"");
+    return get("/v1/agent/self?pretty").contains("\"leader\": \"true\"");
   }
 
   private int port(int which) {

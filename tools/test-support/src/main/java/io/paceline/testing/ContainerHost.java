@@ -1,5 +1,7 @@
 package io.paceline.testing;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ final class ContainerHost implements ConsulHost {
             : new GenericContainer<>(DockerEngine.imageOf(RealProgram.CONSUL));
     List<String> command = new ArrayList<>(List.of("agent", "-node=" + node, "-client=0.0.0.0"));
     command.addAll(words);
+    if (!words.contains("-dev")) {
+      command.addAll(List.of("-data-dir=/tmp/consul", "-bind={{GetInterfaceIP `eth0`}}"));
+    }
     container
         .withCommand(command.toArray(String[]::new))
         .withExposedPorts(HTTP)
@@ -38,7 +43,13 @@ final class ContainerHost implements ConsulHost {
 
   @Override
   public String http() {
-    return "127.0.0.1:" + container.getMappedPort(HTTP);
+    return container.getHost() + ":" + container.getMappedPort(HTTP);
+  }
+
+  @Override
+  public String gossip() {
+    var networks = container.getContainerInfo().getNetworkSettings().getNetworks();
+    return requireNonNull(networks.values().iterator().next().getIpAddress());
   }
 
   @Override

@@ -59,6 +59,11 @@ final class ProcessHost implements ConsulHost {
   }
 
   @Override
+  public String gossip() {
+    return "127.0.0.1:" + ports.get(2);
+  }
+
+  @Override
   public boolean isRunning() {
     return process.isRunning();
   }

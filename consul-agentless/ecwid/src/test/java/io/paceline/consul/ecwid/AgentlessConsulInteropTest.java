@@ -18,8 +18,8 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The library's calls against a real Consul with ACLs. One of the configured servers is down. */
 @Timeout(120)
-@Interop
+@ConsulOverHttp
 final class AgentlessConsulInteropTest {
   private static ConsulProcess server;
 

@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
+import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@Interop
+@ConsulOverHttp
 final class LeaderlessInteropTest {
   @Test
   void discovery_works_without_a_leader_where_the_plain_client_fails() throws IOException {
