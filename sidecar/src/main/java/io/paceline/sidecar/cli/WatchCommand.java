@@ -130,9 +130,8 @@ final class WatchCommand implements Callable<Integer> {
         }
         case "happened" -> {
           byte[] payload = Base64.getDecoder().decode(text(data, "Detail"));
-          // The agent replays earlier events, so their time includes the date.
           add(
-              text(data, "Time"),
+              now(),
               text(data, "What"),
               text(data, "Name"),
               new String(payload, StandardCharsets.UTF_8));
