@@ -43,7 +43,7 @@ final class ContainerHost implements ConsulHost {
 
   @Override
   public String http() {
-    return container.getHost() + ":" + container.getMappedPort(HTTP);
+    return "127.0.0.1:" + container.getMappedPort(HTTP);
   }
 
   @Override
