@@ -121,6 +121,19 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- StandaloneModulesIT derives each module's class path from this graph. -->
+            <id>dependency-graph</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>tree</goal>
+            </goals>
+            <configuration>
+              <verbose>true</verbose>
+              <outputType>dot</outputType>
+              <outputFile>${project.build.directory}/dependencies.dot</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
