@@ -23,6 +23,7 @@ import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleDescriptor.Exports;
+import java.lang.module.ModuleDescriptor.Requires;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.file.Files;
@@ -193,6 +194,43 @@ class ArchitectureTest {
             find("(io/paceline[\\w/]*)/\\*[,<]", "pom.xml")
                 .map(include -> include.group(1).replace('/', '.')))
         .containsAll(exportedPackages());
+  }
+
+  /** The compiler misses this, because we let the modules read its class path for AutoValue. */
+  @Test
+  void descriptors_require_the_libraries_that_their_classes_use() throws IOException {
+    Map<String, ModuleDescriptor> byName = new HashMap<>();
+    try (Stream<Path> jars = Files.list(ROOT.resolve("examples/target/lib"))) {
+      jars.flatMap(jar -> ModuleFinder.of(jar).findAll().stream())
+          .forEach(jar -> byName.put(jar.descriptor().name(), jar.descriptor()));
+    }
+    Map<String, String> owners = new HashMap<>();
+    byName.forEach((name, module) -> module.packages().forEach(each -> owners.put(each, name)));
+    assertThat(descriptors()).isNotEmpty();
+    for (ModuleDescriptor module : descriptors()) {
+      Set<String> readable = new TreeSet<>(Set.of(module.name()));
+      module.requires().forEach(required -> addReadable(required.name(), byName, readable));
+      assertThat(
+              classes.stream()
+                  .filter(type -> module.packages().contains(type.getPackageName()))
+                  .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                  .map(use -> use.getTargetClass().getPackageName())
+                  .filter(owners::containsKey)
+                  .map(owners::get)
+                  .distinct())
+          .as("the modules that %s uses", module.name())
+          .isSubsetOf(readable);
+    }
+  }
+
+  private static void addReadable(
+      String name, Map<String, ModuleDescriptor> byName, Set<String> readable) {
+    ModuleDescriptor module = byName.get(name);
+    if (readable.add(name) && module != null) {
+      module.requires().stream()
+          .filter(required -> required.modifiers().contains(Requires.Modifier.TRANSITIVE))
+          .forEach(required -> addReadable(required.name(), byName, readable));
+    }
   }
 
   /**
