@@ -47,7 +47,8 @@ final class NodeCatalogTest {
 
   private GossipNode start(String name, Optional<Path> dataDirectory) throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind("127.0.0.1", 0);
-    dataDirectory.ifPresent(config::dataDirectory);
+    // Only an agent stores its registrations.
+    dataDirectory.ifPresent(directory -> config.dataDirectory(directory).agent(true));
     GossipNode node = GossipNode.start(config.build());
     nodes.add(node);
     return node;
