@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows docs/tutorials/agents.md on hosts that are namespaces. Needs root. */
 @Interop
 class AgentsTutorialIT {
-  private final Tutorial page = new Tutorial("agents.md");
+  private final Tutorial page = new Tutorial("docs/tutorials/agents.md");
 
   /** The hosts share it, so nothing has to be copied between them. */
   @TempDir Path directory;

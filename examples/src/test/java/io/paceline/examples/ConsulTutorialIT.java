@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows docs/tutorials/consul.md on hosts that are namespaces. Needs root. */
 @Interop
 class ConsulTutorialIT {
-  private final Tutorial page = new Tutorial("consul.md");
+  private final Tutorial page = new Tutorial("docs/tutorials/consul.md");
 
   @TempDir Path directory;
 

@@ -22,7 +22,7 @@ class JavaTutorialsIT {
 
   @Test
   void plain_programs_find_each_other_and_survive_a_kill() throws IOException {
-    Tutorial page = new Tutorial("embed.md");
+    Tutorial page = new Tutorial("docs/tutorials/embed.md");
     Path project = directory.resolve("hello-paceline");
     try (Terminal build = terminalWithPacelineInstalled(page)) {
       build.run(page.next("mkdir"));
@@ -52,7 +52,7 @@ class JavaTutorialsIT {
   @Test
   void one_spring_application_calls_the_other_by_its_name() throws IOException {
     RealProgram.CURL.path();
-    Tutorial page = new Tutorial("spring.md");
+    Tutorial page = new Tutorial("docs/tutorials/spring.md");
     Path project = directory.resolve("hello-spring");
     try (Terminal build = terminalWithPacelineInstalled(page)) {
       build.run(page.next("mkdir"));

@@ -15,10 +15,26 @@ final class Tutorial {
   /** An {@code sh} block, and the {@code text} block after it, which is empty if there is none. */
   record Step(String command, String output) {}
 
-  private final Queue<Block> blocks;
+  private final Queue<Block> blocks = new ArrayDeque<>();
 
-  Tutorial(String name) {
-    blocks = new ArrayDeque<>(MarkdownPage.read("docs/tutorials/" + name).blocks());
+  /** Reads a page by its path in the repository. */
+  Tutorial(String path) {
+    for (Block block : MarkdownPage.read(path).blocks()) {
+      if (block.language().equals("console")) {
+        addTranscript(block);
+      } else {
+        blocks.add(block);
+      }
+    }
+  }
+
+  /** In a {@code console} block, each line that starts with a prompt begins a step. */
+  private void addTranscript(Block transcript) {
+    for (String step : transcript.text().split("(?m)^(?=\\$ )", -1)) {
+      String[] parts = step.substring("$ ".length()).split("\n", 2);
+      blocks.add(new Block(transcript.heading(), "sh", parts[0]));
+      blocks.add(new Block(transcript.heading(), "text", parts[1]));
+    }
   }
 
   /** The next step, whose command must contain the text. */
@@ -49,7 +65,8 @@ final class Tutorial {
     assertThat(blocks).as("blocks that were not run").isEmpty();
   }
 
-  private String take(String language) {
+  /** The text of the next block, which must have this language. */
+  String take(String language) {
     Block block = blocks.remove();
     assertThat(block.language()).as("%s", block).isEqualTo(language);
     return block.text();

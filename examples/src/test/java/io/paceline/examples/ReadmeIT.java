@@ -1,0 +1,101 @@
+package io.paceline.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.Paceline;
+import io.paceline.examples.Tutorial.Step;
+import io.paceline.testing.Interop;
+import io.paceline.testing.IsolatedHost;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the README from top to bottom, with the jars of this build. */
+class ReadmeIT {
+  private final Tutorial page = new Tutorial("README.md");
+
+  @TempDir Path directory;
+
+  /** The default port may be taken on this machine, so the members meet at a seed of the test. */
+  @Test
+  void the_first_snippet_is_a_complete_program() throws IOException {
+    try (Paceline seed = Paceline.builder().bind("127.0.0.1:0").start();
+        Shell shell = new Shell(directory, Map.of())) {
+      String join =
+          ".bind(\"127.0.0.1:0\").join(\"localhost:%s\")"
+              .formatted(seed.node().address().getPort());
+      Path source = directory.resolve("QuickStart.java");
+      Files.writeString(source, page.take("java").replace(".join(\"localhost\")", join));
+
+      String output =
+          shell.java("-cp", "sidecar/target/paceline.jar", source.toString()).awaitExit(0);
+
+      assertThat(output.lines()).contains("http://127.0.0.1:8080/");
+    }
+  }
+
+  /** Runs in a network namespace, on the README's ports. Needs root. */
+  @Test
+  @Interop
+  void every_step_prints_what_the_page_shows() throws IOException {
+    RealProgram.DIG.path();
+    RealProgram.CURL.path();
+    for (String module : List.of("sidecar", "examples")) {
+      Files.createSymbolicLink(directory.resolve(module), Shell.ROOT.resolve(module));
+    }
+    try (IsolatedHost laptop = new IsolatedHost();
+        Terminal terminal = Terminal.open(directory, laptop)) {
+      terminal.run("PATH='" + RealProgram.CONSUL.path().getParent() + "':$PATH");
+      tryIt(terminal);
+      cluster(terminal);
+      agentlessConsul(terminal);
+      page.assertFinished();
+    }
+  }
+
+  private void tryIt(Terminal terminal) throws IOException {
+    page.take("java"); // SnippetsTest checks that this is QuickStart.java, which runs below
+    page.take("xml");
+    Step demo = page.next("mvn package");
+    terminal.run(new Step(demo.command().replaceFirst("mvn .* && ", ""), demo.output()));
+    terminal.run(page.next("QuickStart.java"));
+    page.skip("mvn verify");
+  }
+
+  private void cluster(Terminal terminal) throws IOException {
+    page.take("mermaid");
+    terminal.run(page.next("--node first"));
+    terminal.repeat(new Step("grep 'is up' first.log", ""));
+    terminal.run(page.next("service/register"));
+    terminal.run(page.next("--node second"));
+    page.save(directory.resolve("Web.java"));
+    terminal.run(page.next("Web.java"));
+    terminal.repeat(page.next("SRV"));
+    terminal.run(page.next("TXT"));
+    terminal.run(page.next("PTR"));
+
+    terminal.run(page.next("kill -9"));
+    terminal.repeat(page.next("SRV"));
+    assertThat(terminal.run("curl -fsSL http://127.0.0.1:8500/")).contains("<html");
+    terminal.run(page.next("kill"));
+    terminal.run("wait");
+  }
+
+  private void agentlessConsul(Terminal terminal) throws IOException {
+    terminal.run(page.next("consul agent"));
+    terminal.repeat(new Step("consul catalog nodes", ""));
+    terminal.run(page.next("register"));
+    terminal.repeat(page.next("dig"));
+
+    terminal.run(page.next("kill -9"));
+    terminal.repeat(page.next("dig"));
+    terminal.run(page.next("leave"));
+    terminal.run("wait");
+    page.take("java"); // ConsulExamplesIT runs EcwidExample
+  }
+}
