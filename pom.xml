@@ -29,38 +29,38 @@
 
   <modules>
     <module>catalog</module>
-    <module>internal/tls</module>
-    <module>internal/probes</module>
+    <module>common</module>
+    <module>probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>internal/consul-json</module>
     <module>consul-agentless</module>
-    <module>internal/consul-http</module>
+    <module>consul-agentless/http</module>
     <module>consul-agentless/ecwid</module>
     <module>paceline</module>
-    <module>internal/kubernetes</module>
+    <module>kubernetes</module>
     <module>sidecar</module>
-    <module>adapters/paceline-bom</module>
-    <module>adapters/grpc-resolver</module>
-    <module>adapters/jdk-http-client</module>
-    <module>adapters/okhttp-interceptor</module>
-    <module>adapters/quarkus-stork</module>
-    <module>adapters/spring-cloud-discovery</module>
-    <module>adapters/spring-cloud-discovery/boot-4</module>
-    <module>adapters/spring-cloud-discovery/shaded</module>
-    <module>testkit</module>
+    <module>bom</module>
+    <module>adapters/grpc</module>
+    <module>adapters/jdk-http</module>
+    <module>adapters/okhttp</module>
+    <module>adapters/quarkus</module>
+    <module>adapters/spring</module>
+    <module>tests/spring-boot-4</module>
+    <module>adapters/spring-shaded</module>
+    <module>testkit/core</module>
     <module>testkit/spring</module>
-    <module>tools/test-support</module>
-    <module>tools/test-support/fakes</module>
+    <module>tests/support</module>
+    <module>tests/fakes</module>
     <module>examples/demo</module>
     <module>examples</module>
-    <module>examples/grpc-example</module>
-    <module>examples/spring-cloud-example</module>
+    <module>examples/grpc</module>
+    <module>examples/spring</module>
     <module>tools/simulator</module>
-    <module>tools/faults</module>
+    <module>tests/faults</module>
     <module>tools/kubernetes</module>
     <module>tools/applications</module>
-    <module>tools/architecture</module>
+    <module>tests/architecture</module>
   </modules>
 
   <properties>
@@ -539,7 +539,7 @@
       <id>benchmarks</id>
       <modules>
         <module>tools/benchmarks</module>
-        <module>tools/benchmarks/calls</module>
+        <module>tools/calls-benchmark</module>
       </modules>
     </profile>
 

@@ -22,8 +22,8 @@ class SnippetsTest {
   private static final List<String> SOURCES =
       List.of(
           "examples/src",
-          "examples/grpc-example/src",
-          "examples/spring-cloud-example/src",
+          "examples/grpc/src",
+          "examples/spring/src",
           "tools/simulator/src");
   private static final Pattern SNIPPET =
       Pattern.compile("(?:<!-- (\\w+)#(\\w+) -->\\s*)?```java\\R(.*?)```", Pattern.DOTALL);

@@ -1,0 +1,23 @@
+package io.paceline.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.Extended;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Injects each fault that the default modes allow. The output has the timeline of a violation. */
+@Extended
+@Tag("faults")
+class FaultInjectionIT {
+  private static final String SEED = "72";
+
+  @Test
+  void every_guarantee_holds_under_random_faults() {
+    int exitCode =
+        FaultInjection.run(
+            "--seed=" + SEED, "--jar=../../sidecar/target/paceline.jar", "--output=target/runs");
+
+    assertThat(exitCode).as("the verdict; see violations.txt in tests/faults/target/runs").isZero();
+  }
+}
