@@ -33,7 +33,6 @@
     <module>probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
-    <module>internal/consul-json</module>
     <module>consul-agentless</module>
     <module>consul-agentless/http</module>
     <module>consul-agentless/ecwid</module>

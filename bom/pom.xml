@@ -65,11 +65,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>consul-json</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>consul-agentless</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -23,10 +23,6 @@
       <artifactId>catalog</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>consul-json</artifactId>
-    </dependency>
-    <dependency>
       <!-- For io.paceline.consul.gossip only. -->
       <groupId>io.paceline</groupId>
       <artifactId>gossip-core</artifactId>

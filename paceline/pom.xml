@@ -39,10 +39,6 @@
       <artifactId>tls</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>consul-json</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -28,10 +28,6 @@
           <artifactId>consul-agentless</artifactId>
         </exclusion>
         <exclusion>
-          <groupId>io.paceline</groupId>
-          <artifactId>consul-json</artifactId>
-        </exclusion>
-        <exclusion>
           <groupId>dnsjava</groupId>
           <artifactId>dnsjava</artifactId>
         </exclusion>
@@ -94,7 +90,6 @@
           <artifactSet>
             <includes>
               <include>io.paceline:consul-agentless</include>
-              <include>io.paceline:consul-json</include>
               <include>com.google.code.gson:gson</include>
               <include>com.github.ben-manes.caffeine:caffeine</include>
             </includes>

@@ -29,13 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-json</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Only for the pass-through to Consul's servers. -->
-      <groupId>io.paceline</groupId>
       <artifactId>consul-agentless</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

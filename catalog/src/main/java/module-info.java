@@ -52,7 +52,6 @@ module io.paceline.catalog {
   exports io.paceline.catalog.snapshot to
       io.paceline,
       io.paceline.consul,
-      io.paceline.consul.json,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,

@@ -11,7 +11,6 @@ module io.paceline.consul {
   requires io.paceline.tls;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
-  requires io.paceline.consul.json;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;
@@ -35,6 +34,10 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.gossip to
       io.paceline;
+  exports io.paceline.consul.json to
+      io.paceline,
+      io.paceline.http,
+      io.paceline.sidecar;
   exports io.paceline.consul.merge to
       io.paceline;
   exports io.paceline.consul.proxy to
@@ -47,4 +50,7 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.sync to
       io.paceline;
+
+  opens io.paceline.consul.json to
+      com.google.gson;
 }

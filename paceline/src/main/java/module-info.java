@@ -7,7 +7,6 @@ module io.paceline {
   requires transitive io.paceline.consul;
   requires transitive io.paceline.dns;
   requires transitive io.paceline.gossip;
-  requires io.paceline.consul.json;
   requires io.paceline.probes;
   requires io.paceline.tls;
   requires org.slf4j;

@@ -3,7 +3,7 @@
 @SuppressWarnings("module")
 open module io.paceline.http {
   requires static java.compiler; // for @Generated
-  requires static transitive io.paceline.consul;
+  requires transitive io.paceline.consul;
   requires transitive io.paceline.gossip;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
@@ -14,7 +14,6 @@ open module io.paceline.http {
   requires io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
-  requires io.paceline.consul.json;
   requires io.paceline.tls;
   requires org.slf4j;
 

@@ -16,7 +16,7 @@ final class JsonReflection {
   /** For each module, a pattern for the names of the classes that may be bound. */
   static final Map<String, String> MODULES =
       Map.of(
-          "internal/consul-json",
+          "consul-agentless",
           "io.paceline.consul.json.*",
           "consul-agentless/http",
           "io.paceline.http\\.(?!blocking|filter|local|registration|routing|server).*",
