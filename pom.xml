@@ -28,8 +28,8 @@
   </scm>
 
   <modules>
-    <module>catalog</module>
     <module>common</module>
+    <module>catalog</module>
     <module>probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
@@ -712,7 +712,7 @@
               <!-- The exported packages, and the adapters. ArchitectureTest compares this list with the module descriptors. -->
               <includes>
                 io/paceline/*,
-                io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
+                io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/balancer/*,
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
@@ -780,7 +780,7 @@
                   <include>io.paceline.catalog</include>
                   <include>io.paceline.catalog.inmemory</include>
                   <include>io.paceline.catalog.registry</include>
-                  <include>io.paceline.catalog.selection</include>
+                  <include>io.paceline.catalog.balancer</include>
                   <include>io.paceline.gossip</include>
                   <include>io.paceline.gossip.cluster</include>
                   <include>io.paceline.gossip.wan</include>

@@ -45,7 +45,7 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>tls</artifactId>
+        <artifactId>common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

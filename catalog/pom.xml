@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -8,19 +8,15 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>tls</artifactId>
-  <name>Paceline tls</name>
-  <description>TLS keys and trust from PEM files that may be replaced while the process runs</description>
+  <artifactId>common</artifactId>
+  <name>Paceline common</name>
+  <description>General utilities for Paceline's other modules, without an API</description>
 
   <properties>
-    <module.name>io.paceline.tls</module.name>
+    <module.name>io.paceline.common</module.name>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -29,10 +29,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>

@@ -24,10 +24,6 @@
       <artifactId>catalog</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
       <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>

@@ -29,10 +29,6 @@
       <artifactId>probes</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
       <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>

@@ -35,10 +35,6 @@
       <artifactId>probes</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -59,11 +59,6 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>io.paceline</groupId>
-          <artifactId>tls</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <!-- The health checks call a real server's health service. -->
           <groupId>io.grpc</groupId>
           <artifactId>grpc-netty-shaded</artifactId>

@@ -27,10 +27,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>consul-http</artifactId>
     </dependency>
     <dependency>

@@ -25,10 +25,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>consul-agentless</artifactId>
     </dependency>
     <dependency>

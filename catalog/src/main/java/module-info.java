@@ -8,20 +8,21 @@ module io.paceline.catalog {
   requires static java.compiler; // for @Generated
   requires static micrometer.core;
   requires transitive org.jspecify;
+  requires io.paceline.common;
   requires org.slf4j;
 
   exports io.paceline.catalog;
   exports io.paceline.catalog.inmemory;
   exports io.paceline.catalog.registry;
-  exports io.paceline.catalog.selection;
+  exports io.paceline.catalog.balancer;
 
   // Not API.
-  exports io.paceline.catalog.adapter to
+  exports io.paceline.catalog.balancer.adapter to
       io.paceline.httpclient,
       io.paceline.okhttp,
       io.paceline.quarkus,
       io.paceline.spring;
-  exports io.paceline.catalog.eligibility to
+  exports io.paceline.catalog.balancer.eligibility to
       io.paceline.dns,
       io.paceline.http;
   exports io.paceline.catalog.front to
@@ -35,7 +36,7 @@ module io.paceline.catalog {
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.catalog.local to
+  exports io.paceline.catalog.registry.local to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
@@ -46,7 +47,7 @@ module io.paceline.catalog {
       io.paceline.consul.ecwid,
       io.paceline.gossip,
       io.paceline.probes;
-  exports io.paceline.catalog.probe to
+  exports io.paceline.catalog.registry.probe to
       io.paceline.kubernetes,
       io.paceline.probes;
   exports io.paceline.catalog.snapshot to
@@ -69,66 +70,10 @@ module io.paceline.catalog {
       io.paceline.simulator,
       io.paceline.spring,
       io.paceline.testkit;
-  exports io.paceline.collect to
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip,
-      io.paceline.http;
-  exports io.paceline.concurrent to
-      io.paceline.httpclient,
-      io.paceline.kubernetes,
-      io.paceline,
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip,
-      io.paceline.http,
-      io.paceline.probes,
-      io.paceline.quarkus,
-      io.paceline.sidecar,
-      io.paceline.spring,
-      io.paceline.testkit;
-  exports io.paceline.files to
-      io.paceline.kubernetes,
-      io.paceline,
-      io.paceline.gossip,
-      io.paceline.sidecar,
-      io.paceline.tls;
-  exports io.paceline.hash to
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip,
-      io.paceline.kubernetes,
-      io.paceline.quarkus,
-      io.paceline.sidecar;
-  exports io.paceline.memory to
+  exports io.paceline.catalog.footprint to
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
-  exports io.paceline.net to
-      io.paceline.consul,
-      io.paceline.gossip,
-      io.paceline.probes;
-  exports io.paceline.ratelimit to
-      io.paceline.kubernetes,
-      io.paceline.sidecar,
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip,
-      io.paceline.http;
-  exports io.paceline.validation to
-      io.paceline.httpclient,
-      io.paceline.grpc,
-      io.paceline.kubernetes,
-      io.paceline.probes,
-      io.paceline.tls,
-      io.paceline,
-      io.paceline.http,
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip,
-      io.paceline.quarkus,
-      io.paceline.sidecar,
-      io.paceline.spring;
 }

@@ -1,14 +1,82 @@
-/** TLS keys and trust from PEM files, for Paceline's other modules. It has no API. */
+/** General utilities for Paceline's other modules. This module has no API. */
 @SuppressWarnings("module") // Our other modules are compiled later.
-module io.paceline.tls {
-  requires io.paceline.catalog;
+module io.paceline.common {
+  requires transitive org.jspecify;
   requires org.slf4j;
 
-  exports io.paceline.tls to
+  exports io.paceline.common.collect to
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http;
+  exports io.paceline.common.concurrent to
+      io.paceline,
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http,
+      io.paceline.httpclient,
+      io.paceline.kubernetes,
+      io.paceline.probes,
+      io.paceline.quarkus,
+      io.paceline.sidecar,
+      io.paceline.spring,
+      io.paceline.testkit;
+  exports io.paceline.common.files to
+      io.paceline,
+      io.paceline.catalog,
+      io.paceline.gossip,
+      io.paceline.kubernetes,
+      io.paceline.sidecar;
+  exports io.paceline.common.hash to
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.kubernetes,
+      io.paceline.quarkus,
+      io.paceline.sidecar;
+  exports io.paceline.common.memory to
+      io.paceline.catalog,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.simulator;
+  exports io.paceline.common.net to
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.gossip,
+      io.paceline.probes;
+  exports io.paceline.common.ratelimit to
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http,
+      io.paceline.kubernetes,
+      io.paceline.sidecar;
+  exports io.paceline.common.tls to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.sidecar;
+  exports io.paceline.common.validation to
+      io.paceline,
+      io.paceline.catalog,
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.grpc,
+      io.paceline.http,
+      io.paceline.httpclient,
+      io.paceline.kubernetes,
+      io.paceline.probes,
+      io.paceline.quarkus,
+      io.paceline.sidecar,
+      io.paceline.spring;
 }

@@ -8,8 +8,8 @@ module io.paceline.gossip {
   requires static java.compiler; // for @Generated
   requires static micrometer.core;
   requires transitive io.paceline.catalog;
+  requires io.paceline.common;
   requires io.paceline.probes;
-  requires io.paceline.tls;
   requires com.google.re2j;
   requires io.netty.buffer;
   requires io.netty.codec;

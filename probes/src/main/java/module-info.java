@@ -1,6 +1,7 @@
 /** Runs the network probes of health checks, for Paceline's other modules. It has no API. */
 @SuppressWarnings("module") // Our other modules are compiled later.
 module io.paceline.probes {
+  requires io.paceline.common;
   requires io.paceline.catalog;
   requires io.netty.buffer;
   requires io.netty.codec;

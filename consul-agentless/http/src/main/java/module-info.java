@@ -5,6 +5,7 @@ open module io.paceline.http {
   requires static java.compiler; // for @Generated
   requires transitive io.paceline.consul;
   requires transitive io.paceline.gossip;
+  requires io.paceline.common;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
   requires io.netty.buffer;
@@ -14,7 +15,6 @@ open module io.paceline.http {
   requires io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
-  requires io.paceline.tls;
   requires org.slf4j;
 
   exports io.paceline.http to

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

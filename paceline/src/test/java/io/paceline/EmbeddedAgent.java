@@ -1,5 +1,6 @@
 package io.paceline;
 
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Identity;
@@ -8,7 +9,6 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
-import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

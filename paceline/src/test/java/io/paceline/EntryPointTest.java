@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;

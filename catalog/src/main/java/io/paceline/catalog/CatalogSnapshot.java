@@ -1,6 +1,6 @@
 package io.paceline.catalog;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

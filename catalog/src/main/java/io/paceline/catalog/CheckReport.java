@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.paceline.catalog;
 
-import io.paceline.net.SocketErrors;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.net.SocketErrors;
+import io.paceline.common.validation.DisplayText;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 

@@ -1,6 +1,6 @@
 package io.paceline.catalog;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.function.Predicate;
 
 /** Filters for a lookup. Combine them with {@link Predicate#and}. */

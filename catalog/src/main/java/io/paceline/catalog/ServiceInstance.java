@@ -1,9 +1,9 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.collect.OrderedMap;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.Names;
+import io.paceline.common.collect.OrderedMap;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

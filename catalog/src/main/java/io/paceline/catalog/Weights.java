@@ -1,7 +1,7 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
+import io.paceline.common.validation.Arguments;
 
 /**
  * The share of traffic of an instance, as in Consul and in the weight field of SRV records (RFC

@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;

@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;

@@ -24,14 +24,14 @@ final class ConsulArchitectureTest {
                     resideOutsideOfPackages(
                         "io.paceline.consul..",
                         "io.paceline.catalog..",
-                        "io.paceline.collect",
-                        "io.paceline.concurrent",
-                        "io.paceline.files",
-                        "io.paceline.hash",
-                        "io.paceline.net",
-                        "io.paceline.ratelimit",
-                        "io.paceline.tls",
-                        "io.paceline.validation")))
+                        "io.paceline.common.collect",
+                        "io.paceline.common.concurrent",
+                        "io.paceline.common.files",
+                        "io.paceline.common.hash",
+                        "io.paceline.common.net",
+                        "io.paceline.common.ratelimit",
+                        "io.paceline.common.tls",
+                        "io.paceline.common.validation")))
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

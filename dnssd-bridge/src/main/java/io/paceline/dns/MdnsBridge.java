@@ -3,12 +3,12 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
-import io.paceline.validation.RequiredLibraries;
 import java.util.Set;
 import java.util.function.Consumer;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ListenException;
+import io.paceline.common.tls.PemTls;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.query.WireExchange;
@@ -12,7 +13,6 @@ import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.NettyTransports;
 import io.paceline.testing.BothSuites;
 import io.paceline.testing.TestCa;
-import io.paceline.tls.PemTls;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.MdnsConfig;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;

@@ -3,8 +3,8 @@ package io.paceline.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.catalog.selection.ServiceChooser;
 import org.junit.jupiter.api.Test;
 
 /** A unit test as an application would write it. The testing guide shows it. */

@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
+import io.paceline.common.validation.Arguments;
 import io.paceline.gossip.replication.CatalogProtocol;
-import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

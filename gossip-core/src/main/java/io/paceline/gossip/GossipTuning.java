@@ -1,6 +1,7 @@
 package io.paceline.gossip;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.validation.Arguments;
 import io.paceline.gossip.swim.Mechanism;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimConfig.Admission;
@@ -8,7 +9,6 @@ import io.paceline.gossip.swim.SwimConfig.Gossip;
 import io.paceline.gossip.swim.SwimConfig.Probe;
 import io.paceline.gossip.swim.SwimConfig.PushPull;
 import io.paceline.gossip.swim.SwimConfig.Suspicion;
-import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;

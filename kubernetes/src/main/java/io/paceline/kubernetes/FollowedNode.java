@@ -1,7 +1,7 @@
 package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

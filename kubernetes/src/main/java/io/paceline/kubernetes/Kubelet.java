@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.catalog.probe.PortProbe;
+import io.paceline.catalog.registry.probe.PortProbe;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 

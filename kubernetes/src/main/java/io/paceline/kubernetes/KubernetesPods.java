@@ -2,10 +2,10 @@ package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.kubernetes.RunRecord.Previous;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.paceline.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paceline.common.hash.RendezvousRank;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.hash.RendezvousRank;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

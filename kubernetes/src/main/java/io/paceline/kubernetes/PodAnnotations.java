@@ -2,8 +2,8 @@ package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.kubernetes.PodResource.Port;
-import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

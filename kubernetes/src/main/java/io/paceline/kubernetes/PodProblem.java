@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 
 /** Why a pod is not registered as its annotations say. It becomes an event on the pod. */
 record PodProblem(Pod pod, String reason, String message) {

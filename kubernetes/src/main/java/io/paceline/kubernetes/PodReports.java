@@ -1,9 +1,9 @@
 package io.paceline.kubernetes;
 
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.ratelimit.TokenBucket;
+import io.paceline.common.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

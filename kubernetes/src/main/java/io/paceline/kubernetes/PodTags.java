@@ -1,6 +1,6 @@
 package io.paceline.kubernetes;
 
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.GossipNode;
 import java.util.NavigableSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.paceline.secrets;
 
-import io.paceline.files.FileProblem;
+import io.paceline.common.files.FileProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.paceline.secrets;
 
-import io.paceline.tls.PemTls;
+import io.paceline.common.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.paceline.secrets;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.config.UpdateKey;
-import io.paceline.validation.Names;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,9 +1,9 @@
 package io.paceline.seeds;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.mdns.LinkMembers;
 import io.paceline.gossip.cluster.SeedProvider;
-import io.paceline.validation.RequiredLibraries;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

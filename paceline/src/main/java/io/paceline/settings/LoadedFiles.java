@@ -1,11 +1,11 @@
 package io.paceline.settings;
 
+import io.paceline.common.files.FileProblem;
+import io.paceline.common.files.FollowedFile;
+import io.paceline.common.tls.PemTls;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.files.FileProblem;
-import io.paceline.files.FollowedFile;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
-import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.paceline.settings;
 
 import static io.paceline.settings.Customizations.apply;
 
+import io.paceline.common.files.FileProblem;
+import io.paceline.common.tls.PemTls;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -15,7 +18,6 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.config.UpdateConfig;
-import io.paceline.files.FileProblem;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
@@ -25,8 +27,6 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.TlsFiles;
 import io.paceline.secrets.UpdateKeyFile;
 import io.paceline.seeds.SeedSyntax;
-import io.paceline.tls.PemTls;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

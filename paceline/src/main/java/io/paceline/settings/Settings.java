@@ -15,6 +15,7 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import io.paceline.catalog.SelectionPolicy;
+import io.paceline.common.validation.Arguments;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
@@ -24,7 +25,6 @@ import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.secrets.KeyFile;
 import io.paceline.seeds.SeedSyntax;
-import io.paceline.validation.Arguments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.paceline.wiring;
 
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.read.ServiceNameStore;
 import java.util.Optional;
 import java.util.Set;

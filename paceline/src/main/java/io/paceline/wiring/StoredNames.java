@@ -1,8 +1,8 @@
 package io.paceline.wiring;
 
+import io.paceline.common.files.AtomicFile;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.read.ServiceNameStore;
-import io.paceline.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

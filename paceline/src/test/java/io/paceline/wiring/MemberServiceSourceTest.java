@@ -11,7 +11,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;

@@ -1,7 +1,7 @@
 package io.paceline.probes;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -7,7 +7,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;

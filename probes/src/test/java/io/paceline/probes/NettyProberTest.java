@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.local.Prober;
-import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.local.Prober;
+import io.paceline.catalog.registry.probe.Probe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

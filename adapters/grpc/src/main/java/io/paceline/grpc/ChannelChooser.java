@@ -2,10 +2,10 @@ package io.paceline.grpc;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.CallOutcome;
-import io.paceline.catalog.selection.Routing;
-import io.paceline.catalog.selection.Selection;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.Selection;
+import io.paceline.catalog.balancer.ServiceChooser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

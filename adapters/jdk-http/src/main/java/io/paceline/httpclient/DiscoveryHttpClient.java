@@ -3,11 +3,11 @@ package io.paceline.httpclient;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.adapter.ServiceChoosers;
-import io.paceline.catalog.selection.NoInstanceException;
-import io.paceline.catalog.selection.Routing;
-import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.ServiceHosts;
+import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.httpclient.attempt.ForwardingHttpClient;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.paceline.httpclient;
 
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;

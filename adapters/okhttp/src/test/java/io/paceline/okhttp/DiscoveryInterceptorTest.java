@@ -4,7 +4,7 @@ import static io.paceline.testing.fakes.ScriptedHttpServer.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.AdapterContract;
 import io.paceline.testing.fakes.InstanceServer;

@@ -1,8 +1,8 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.adapter.ServiceChoosers;
-import io.paceline.catalog.selection.ServiceHosts;
+import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,9 +1,9 @@
 package io.paceline.quarkus;
 
-import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.CallOutcome;
-import io.paceline.catalog.selection.Routing;
-import io.paceline.validation.Names;
+import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.common.validation.Names;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -2,9 +2,9 @@ package io.paceline.quarkus;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.adapter.ServiceChoosers;
+import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.selection.ServiceHosts;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;

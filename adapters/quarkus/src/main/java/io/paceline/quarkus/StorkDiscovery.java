@@ -1,7 +1,7 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.ServiceInstance;

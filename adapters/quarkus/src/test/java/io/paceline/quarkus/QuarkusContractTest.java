@@ -1,7 +1,7 @@
 package io.paceline.quarkus;
 
-import io.paceline.catalog.adapter.ServiceChoosers;
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.testing.fakes.AdapterContract;
 import io.smallrye.stork.Stork;
 import jakarta.ws.rs.client.Client;

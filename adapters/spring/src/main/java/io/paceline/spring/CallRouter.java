@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 
 /**

@@ -3,11 +3,11 @@ package io.paceline.spring;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.selection.NoInstanceException;
-import io.paceline.catalog.selection.Routing;
-import io.paceline.catalog.selection.ServiceChooser;
-import io.paceline.catalog.selection.ServiceHosts;
-import io.paceline.validation.Names;
+import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.common.validation.Names;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

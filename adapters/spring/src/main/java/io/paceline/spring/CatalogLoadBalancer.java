@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.selection.NoInstanceException;
-import io.paceline.catalog.selection.Routing;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

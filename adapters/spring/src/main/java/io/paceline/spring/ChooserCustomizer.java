@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 
 /**
  * A bean that changes how the application's load-balanced calls choose an instance. For example, it

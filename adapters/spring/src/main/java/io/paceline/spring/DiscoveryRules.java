@@ -2,7 +2,7 @@ package io.paceline.spring;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 
 /** The rules that {@code paceline.discovery.*} and {@code paceline.zone} describe. */
 record DiscoveryRules(PacelineProperties properties) {

@@ -2,8 +2,8 @@ package io.paceline.spring;
 
 import feign.Client;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.paceline.catalog.selection.ChooserMeters;
-import io.paceline.catalog.selection.ServiceHosts;
+import io.paceline.catalog.balancer.ChooserMeters;
+import io.paceline.catalog.balancer.ServiceHosts;
 import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

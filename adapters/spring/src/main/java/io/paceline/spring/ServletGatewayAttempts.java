@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.NoInstanceException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.netty.util.NetUtil;
-import io.paceline.catalog.adapter.ServerNames;
-import io.paceline.validation.Names;
+import io.paceline.catalog.balancer.adapter.ServerNames;
+import io.paceline.common.validation.Names;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLParameters;

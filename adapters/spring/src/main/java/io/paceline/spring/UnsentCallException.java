@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.balancer.NoInstanceException;
 import org.springframework.web.client.ResourceAccessException;
 import reactor.core.publisher.Mono;
 

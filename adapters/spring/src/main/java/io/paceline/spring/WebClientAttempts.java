@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.balancer.CallAttempt;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.paceline.Paceline;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Ports;

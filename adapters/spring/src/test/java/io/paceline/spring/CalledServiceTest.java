@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.http.HttpClient;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import io.paceline.testing.Extended;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import io.paceline.testing.fakes.AdapterContract;
 import io.paceline.testing.fakes.InstanceServer;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.paceline.catalog.front;
 
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.SharedThreads;
-import io.paceline.validation.Names;
+import io.paceline.common.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.validation.Names;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

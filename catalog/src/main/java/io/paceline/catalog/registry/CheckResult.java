@@ -2,7 +2,7 @@ package io.paceline.catalog.registry;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.util.Locale;
 
 /** The result of one run of a check. */

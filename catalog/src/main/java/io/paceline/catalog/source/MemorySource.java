@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

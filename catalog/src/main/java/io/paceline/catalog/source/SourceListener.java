@@ -1,6 +1,6 @@
 package io.paceline.catalog.source;
 
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -2,7 +2,7 @@ package io.paceline.catalog.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

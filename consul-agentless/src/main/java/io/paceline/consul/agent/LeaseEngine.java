@@ -2,6 +2,7 @@ package io.paceline.consul.agent;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -15,7 +16,6 @@ import io.paceline.consul.json.GoDuration;
 import io.paceline.consul.json.LeaseJson;
 import io.paceline.consul.read.ServerMonitor;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.paceline.consul.client;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.consul.client;
 
-import io.paceline.ratelimit.Backoff;
+import io.paceline.common.ratelimit.Backoff;
 import java.time.Duration;
 
 /**

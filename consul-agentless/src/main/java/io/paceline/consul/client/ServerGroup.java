@@ -3,12 +3,12 @@ package io.paceline.consul.client;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.Unloading;
+import io.paceline.common.concurrent.Unloading;
+import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.validation.RequiredLibraries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.paceline.consul.client;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.paceline.consul.cluster;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Map;
 
 /** A snapshot of a gossip member, with the properties that the Consul integration needs. */

@@ -1,8 +1,8 @@
 package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.tls.PemTls;
+import io.paceline.common.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

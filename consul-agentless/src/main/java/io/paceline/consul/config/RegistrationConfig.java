@@ -1,8 +1,8 @@
 package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.mapping.NodeIdentity;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.paceline.consul.merge;
 
 import io.paceline.catalog.source.ExpectedAnswer;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 

@@ -5,7 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

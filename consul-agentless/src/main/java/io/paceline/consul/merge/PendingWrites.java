@@ -2,7 +2,7 @@ package io.paceline.consul.merge;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

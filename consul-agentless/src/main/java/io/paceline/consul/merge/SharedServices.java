@@ -1,6 +1,6 @@
 package io.paceline.consul.merge;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.List;
 
 /**

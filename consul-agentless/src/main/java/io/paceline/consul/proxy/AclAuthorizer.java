@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;

@@ -1,6 +1,6 @@
 package io.paceline.consul.proxy;
 
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ResponseReader;

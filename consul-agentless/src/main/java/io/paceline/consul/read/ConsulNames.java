@@ -1,6 +1,6 @@
 package io.paceline.consul.read;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

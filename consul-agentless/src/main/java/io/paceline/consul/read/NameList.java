@@ -3,6 +3,8 @@ package io.paceline.consul.read;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.JsonObject;
+import io.paceline.common.ratelimit.Backoff;
+import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -12,8 +14,6 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.ratelimit.Backoff;
-import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.source.CatalogSource;
+import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
@@ -11,7 +12,6 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.mapping.HealthResponse;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.validation.Names;
 import java.util.List;
 import java.util.regex.Pattern;
 

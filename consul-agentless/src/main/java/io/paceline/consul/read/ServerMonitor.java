@@ -1,6 +1,8 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.common.ratelimit.Backoff;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
@@ -9,8 +11,6 @@ import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.ratelimit.Backoff;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

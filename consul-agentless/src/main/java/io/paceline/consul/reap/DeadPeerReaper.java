@@ -1,6 +1,8 @@
 package io.paceline.consul.reap;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.common.hash.RendezvousRank;
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
@@ -13,8 +15,6 @@ import io.paceline.consul.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.reap.PeerNodes.SessionState;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.hash.RendezvousRank;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

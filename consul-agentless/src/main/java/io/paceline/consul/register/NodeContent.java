@@ -2,6 +2,8 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.ratelimit.Backoff;
+import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.Pending.Done;
@@ -11,8 +13,6 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.ratelimit.Backoff;
-import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

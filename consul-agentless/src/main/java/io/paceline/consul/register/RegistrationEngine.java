@@ -4,6 +4,8 @@ import static io.paceline.consul.client.ServerGroup.isRefusal;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.common.ratelimit.Backoff;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ChangeWatch;
 import io.paceline.consul.client.ConsulResponse;
@@ -18,8 +20,6 @@ import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.ratelimit.Backoff;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

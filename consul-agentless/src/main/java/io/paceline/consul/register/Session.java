@@ -1,5 +1,6 @@
 package io.paceline.consul.register;
 
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
@@ -10,7 +11,6 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ConsulRequest.Method;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.config.ConsulAddress;

@@ -1,6 +1,6 @@
 package io.paceline.consul.client;
 
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.config.ConsulAddress;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.hash.RendezvousRank;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -15,7 +16,6 @@ import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.register.RegistrationEngine;
-import io.paceline.hash.RendezvousRank;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;

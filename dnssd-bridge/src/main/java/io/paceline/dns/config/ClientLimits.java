@@ -1,9 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.memory.HeapShare;
-import io.paceline.memory.HeapSize;
-import io.paceline.validation.Arguments;
+import io.paceline.catalog.footprint.HeapSize;
+import io.paceline.common.memory.HeapShare;
+import io.paceline.common.validation.Arguments;
 import java.time.Duration;
 import java.util.OptionalInt;
 

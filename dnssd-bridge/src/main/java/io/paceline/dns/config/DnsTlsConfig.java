@@ -1,7 +1,7 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
+import io.paceline.common.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
+import io.paceline.common.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

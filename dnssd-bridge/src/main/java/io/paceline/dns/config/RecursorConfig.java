@@ -2,7 +2,7 @@ package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.validation.Arguments;
+import io.paceline.common.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
+import io.paceline.common.validation.Arguments;
 
 /** The contents of responses. The defaults follow the RFCs where Consul does not. Immutable. */
 @AutoValue

@@ -1,8 +1,8 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.Names;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Arguments;
+import io.paceline.common.validation.Arguments;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.Names;
 import io.paceline.dns.records.ServiceType;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.Names;
 import java.util.List;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;

@@ -2,11 +2,11 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.concurrent.Futures;
-import io.paceline.ratelimit.TokenBucket;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

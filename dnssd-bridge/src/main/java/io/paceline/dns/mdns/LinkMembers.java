@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;

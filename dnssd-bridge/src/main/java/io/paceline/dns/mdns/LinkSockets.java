@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.netty.util.NetUtil;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;

@@ -1,8 +1,8 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.ratelimit.TokenBucket;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -1,8 +1,8 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.dns.mdns.MdnsMessage.Entry;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.paceline.dns.query;
 
-import io.paceline.ratelimit.TokenBucket;
+import io.paceline.common.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;

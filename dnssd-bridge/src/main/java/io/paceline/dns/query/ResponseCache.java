@@ -1,14 +1,14 @@
 package io.paceline.dns.query;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.common.memory.HeapAccount;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.ResponseBlocks;
 import io.paceline.dns.wire.ResponseTemplate;
-import io.paceline.memory.HeapAccount;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.paceline.dns.query;
 
+import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.wire.SipHash;
-import io.paceline.ratelimit.TokenBucket;
-import io.paceline.validation.DisplayText;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.paceline.dns.records;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

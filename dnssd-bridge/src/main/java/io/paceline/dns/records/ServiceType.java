@@ -1,7 +1,7 @@
 package io.paceline.dns.records;
 
 import io.paceline.catalog.Transport;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

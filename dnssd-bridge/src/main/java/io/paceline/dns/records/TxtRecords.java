@@ -3,7 +3,7 @@ package io.paceline.dns.records;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.paceline.dns.resolve;
 
 import io.netty.channel.EventLoop;
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

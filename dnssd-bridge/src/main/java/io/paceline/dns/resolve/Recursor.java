@@ -16,7 +16,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.dns.config.RecursorConfig;
 import java.io.IOException;
 import java.net.InetAddress;

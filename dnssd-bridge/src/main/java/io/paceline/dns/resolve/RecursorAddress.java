@@ -1,7 +1,7 @@
 package io.paceline.dns.resolve;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.dns.config.RecursorConfig;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.paceline.dns.resolve;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;

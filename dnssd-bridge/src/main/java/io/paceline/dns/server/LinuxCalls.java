@@ -2,7 +2,7 @@ package io.paceline.dns.server;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
-import io.paceline.concurrent.Unloading;
+import io.paceline.common.concurrent.Unloading;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.slf4j.Logger;

@@ -13,7 +13,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.paceline.validation.RequiredLibraries;
+import io.paceline.common.validation.RequiredLibraries;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;

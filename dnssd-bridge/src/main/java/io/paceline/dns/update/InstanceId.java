@@ -1,9 +1,9 @@
 package io.paceline.dns.update;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
-import io.paceline.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -7,7 +7,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.MemberNode;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;

@@ -2,12 +2,12 @@ package io.paceline.dns.update;
 
 import static io.paceline.dns.update.UpdateException.require;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.zone.DnsResponder;
-import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.dns.records.CacheDependency;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

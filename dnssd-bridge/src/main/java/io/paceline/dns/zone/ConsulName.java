@@ -1,6 +1,6 @@
 package io.paceline.dns.zone;
 
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.ForwardedLookups.PreparedQueryResult;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

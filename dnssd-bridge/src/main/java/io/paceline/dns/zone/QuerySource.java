@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.wire.DnsQuery;
-import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;

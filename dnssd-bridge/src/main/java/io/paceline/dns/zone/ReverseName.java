@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.records.Labels;
-import io.paceline.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -1,8 +1,8 @@
 package io.paceline.dns.zone;
 
+import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.Labels;
-import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.paceline.dns.zone;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -4,7 +4,7 @@ import static io.paceline.dns.mdns.ImportCandidatesTest.seen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;

@@ -3,9 +3,9 @@ package io.paceline.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
-import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package com.example.shop;
 
-import io.paceline.catalog.selection.Routing;
+import io.paceline.catalog.balancer.Routing;
 import io.paceline.spring.CallRouter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

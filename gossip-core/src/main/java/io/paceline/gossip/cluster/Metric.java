@@ -2,7 +2,7 @@ package io.paceline.gossip.cluster;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.KeyOperation;

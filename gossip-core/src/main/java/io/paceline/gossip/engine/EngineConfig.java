@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.SerfConfig;

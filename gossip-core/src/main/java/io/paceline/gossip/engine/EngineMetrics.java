@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.replication.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.Counters;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.PreloadedPeers;
@@ -10,7 +11,6 @@ import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.swim.WatchRing;
-import io.paceline.memory.HeapBudget;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

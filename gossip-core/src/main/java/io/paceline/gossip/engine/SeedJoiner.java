@@ -1,12 +1,12 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.common.ratelimit.Backoff;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.engine.SeedDialer.Finding;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimProtocol;
-import io.paceline.ratelimit.Backoff;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

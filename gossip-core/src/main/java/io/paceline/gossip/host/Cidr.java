@@ -3,7 +3,7 @@ package io.paceline.gossip.host;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.paceline.gossip.host;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet4Address;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import java.util.Map;
 
 /**

@@ -1,7 +1,7 @@
 package io.paceline.gossip.message;
 
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.paceline.gossip.metrics;
 
 import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
+import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.tls.PemTls;
 import java.util.List;
 
 /** The expiry of certificates as metrics, under one name for all their uses. */

@@ -1,6 +1,6 @@
 package io.paceline.gossip.metrics;
 
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.cluster.Metric.Kind;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.paceline.gossip.node;
 
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.MemorySource;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.transport.NettyDriver;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.paceline.gossip.node;
 
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.NettyDriver;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

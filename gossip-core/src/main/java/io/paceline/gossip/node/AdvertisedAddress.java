@@ -1,9 +1,9 @@
 package io.paceline.gossip.node;
 
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

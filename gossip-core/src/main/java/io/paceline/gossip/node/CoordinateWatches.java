@@ -1,7 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.CoalescedTask;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.RoundTrips;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.serf.Vivaldi;
 import java.util.Map;

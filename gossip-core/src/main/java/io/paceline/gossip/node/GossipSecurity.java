@@ -1,8 +1,8 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.cluster.Encryption;
-import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;

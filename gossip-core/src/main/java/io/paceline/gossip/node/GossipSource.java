@@ -10,7 +10,7 @@ import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.catalog.source.SourceListener;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.transport.NettyDriver;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.node;
 
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipEvent.Failed;
 import io.paceline.gossip.cluster.MembershipEvent.Joined;

@@ -6,6 +6,8 @@ import static io.paceline.gossip.metrics.MetricFamily.histogram;
 import static io.paceline.gossip.metrics.MetricFamily.word;
 
 import io.paceline.catalog.Freshness;
+import io.paceline.common.memory.HeapShare;
+import io.paceline.common.memory.HeapUsage;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
@@ -17,8 +19,6 @@ import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.TrafficCounters;
-import io.paceline.memory.HeapShare;
-import io.paceline.memory.HeapUsage;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,13 +1,13 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.Transport;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
+import io.paceline.common.memory.HeapUsage;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
-import io.paceline.memory.HeapUsage;
-import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
-import io.paceline.concurrent.CoalescedTask;
-import io.paceline.concurrent.ContextLoader;
-import io.paceline.concurrent.ListenerExecutor;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.CoalescedTask;
+import io.paceline.common.concurrent.ContextLoader;
+import io.paceline.common.concurrent.ListenerExecutor;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Query;
 import io.paceline.gossip.cluster.QueryProgress;

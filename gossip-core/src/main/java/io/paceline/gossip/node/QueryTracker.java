@@ -1,6 +1,6 @@
 package io.paceline.gossip.node;
 
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;

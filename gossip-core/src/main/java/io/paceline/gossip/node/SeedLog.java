@@ -1,8 +1,8 @@
 package io.paceline.gossip.node;
 
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import io.paceline.gossip.engine.SeedKind;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

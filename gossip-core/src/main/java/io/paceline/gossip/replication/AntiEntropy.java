@@ -1,13 +1,13 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.hash.StableHash;
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
-import io.paceline.hash.StableHash;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

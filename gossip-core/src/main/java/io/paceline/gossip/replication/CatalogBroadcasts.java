@@ -1,8 +1,8 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;

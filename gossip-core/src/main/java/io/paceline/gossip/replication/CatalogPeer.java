@@ -2,10 +2,10 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Suspicion;
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.validation.Names;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

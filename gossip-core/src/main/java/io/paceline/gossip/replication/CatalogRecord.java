@@ -2,9 +2,9 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.footprint.HeapSize;
+import io.paceline.common.hash.StableHash;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.hash.StableHash;
-import io.paceline.memory.HeapSize;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

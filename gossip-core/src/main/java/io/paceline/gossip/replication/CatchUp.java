@@ -1,12 +1,12 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Suspicion;
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

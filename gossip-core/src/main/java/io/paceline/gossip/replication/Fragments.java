@@ -1,13 +1,13 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.footprint.HeapSize;
+import io.paceline.common.memory.FairBudget;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.memory.FairBudget;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
-import io.paceline.memory.HeapSize;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

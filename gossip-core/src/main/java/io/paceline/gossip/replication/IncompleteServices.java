@@ -7,7 +7,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.hash.StableHash;
+import io.paceline.common.hash.StableHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

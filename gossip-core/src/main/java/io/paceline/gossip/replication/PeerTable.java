@@ -1,7 +1,7 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Suspicion;
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.memory.SharedParts;
+import io.paceline.catalog.footprint.SharedParts;
 
 /**
  * Shrinks the records of all replicas. Their instances share equal parts, and a body is dropped if

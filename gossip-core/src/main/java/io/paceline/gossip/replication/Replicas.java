@@ -3,11 +3,11 @@ package io.paceline.gossip.replication;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.common.memory.FairBudget;
+import io.paceline.common.memory.HeapAccount;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.memory.FairBudget;
-import io.paceline.memory.HeapAccount;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.replication;
 
-import io.paceline.memory.HeapShare;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.memory.HeapShare;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
 
 /**

@@ -2,12 +2,12 @@ package io.paceline.gossip.replication;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

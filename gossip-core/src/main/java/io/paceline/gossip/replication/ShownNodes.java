@@ -3,7 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.message.SerfMessage.LeaveIntent;
@@ -8,7 +9,6 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.validation.Names;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

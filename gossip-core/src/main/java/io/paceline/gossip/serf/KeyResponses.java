@@ -1,6 +1,6 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.message.KeyResponse;
 import java.util.LinkedHashMap;

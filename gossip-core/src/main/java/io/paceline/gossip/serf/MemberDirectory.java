@@ -1,13 +1,13 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
+import io.paceline.common.memory.HeapAccount;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol.FormerMember;
 import io.paceline.gossip.swim.MemberSize;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.memory.HeapAccount;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;

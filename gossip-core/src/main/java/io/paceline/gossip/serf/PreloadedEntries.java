@@ -1,6 +1,6 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.List;

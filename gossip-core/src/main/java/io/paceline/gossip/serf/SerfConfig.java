@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 
 /**

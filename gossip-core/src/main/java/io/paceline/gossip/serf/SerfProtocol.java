@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapAccount;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
@@ -24,7 +25,6 @@ import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.memory.HeapAccount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.paceline.gossip.storage;
 
-import io.paceline.catalog.local.StoredService;
-import io.paceline.files.AtomicFile;
-import io.paceline.files.FileProblem;
+import io.paceline.catalog.registry.local.StoredService;
+import io.paceline.common.files.AtomicFile;
+import io.paceline.common.files.FileProblem;
+import io.paceline.common.memory.HeapShare;
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.memory.HeapShare;
-import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.FileChannel;

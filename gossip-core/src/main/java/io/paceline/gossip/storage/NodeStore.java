@@ -1,9 +1,9 @@
 package io.paceline.gossip.storage;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.local.StoredService;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.catalog.registry.local.StoredService;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.PreviousRun;
 import java.io.IOException;

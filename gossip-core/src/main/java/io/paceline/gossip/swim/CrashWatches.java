@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.ratelimit.Backoff;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.ratelimit.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.validation.Names;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

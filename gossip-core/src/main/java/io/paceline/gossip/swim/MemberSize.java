@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.memory.HeapSize;
+import io.paceline.catalog.footprint.HeapSize;
 
 /** Estimates the heap that a member takes in all layers, before its tags are decoded. */
 public final class MemberSize {

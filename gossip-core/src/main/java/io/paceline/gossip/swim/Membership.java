@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.cluster.SuspicionEvent.Kind;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
@@ -7,7 +8,6 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

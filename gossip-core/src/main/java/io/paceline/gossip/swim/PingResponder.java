@@ -1,6 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.IndirectPing;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Ping;
@@ -7,7 +8,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

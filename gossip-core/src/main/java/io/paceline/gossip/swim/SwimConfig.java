@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.validation.Arguments;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.Arguments;
+import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;

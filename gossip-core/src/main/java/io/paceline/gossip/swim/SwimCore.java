@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.memory.HeapAccount;
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.memory.HeapAccount;
-import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
+import io.paceline.common.memory.HeapAccount;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
@@ -15,7 +16,6 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.memory.HeapAccount;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;

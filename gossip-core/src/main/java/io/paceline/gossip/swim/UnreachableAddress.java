@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.IndirectPing;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.ratelimit.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

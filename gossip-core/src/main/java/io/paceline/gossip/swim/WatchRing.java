@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.collect.SortedTree;
-import io.paceline.hash.StableHash;
+import io.paceline.common.collect.SortedTree;
+import io.paceline.common.hash.StableHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -2,7 +2,7 @@ package io.paceline.gossip.transport;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import org.jspecify.annotations.Nullable;
 
 /** A throwable that is safe to log: the same stack trace, with possibly remote text escaped. */

@@ -1,6 +1,6 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.SeedKind;
 import io.paceline.gossip.message.PeerAddress;

@@ -3,12 +3,12 @@ package io.paceline.gossip.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.ratelimit.TokenBucket;
-import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.collect.Multiset;
+import io.paceline.common.collect.Multiset;
+import io.paceline.common.memory.FairBudget;
+import io.paceline.common.memory.HeapAccount;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.memory.FairBudget;
-import io.paceline.memory.HeapAccount;
-import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.validation.Names;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.collect.OrderedMap;
+import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.KeyRequest;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message;
@@ -13,7 +14,6 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.memory.HeapBudget;
 import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

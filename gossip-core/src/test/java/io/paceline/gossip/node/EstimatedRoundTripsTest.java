@@ -8,7 +8,7 @@ import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.GossipTuning;

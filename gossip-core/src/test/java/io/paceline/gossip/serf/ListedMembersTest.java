@@ -3,13 +3,13 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.HashSet;

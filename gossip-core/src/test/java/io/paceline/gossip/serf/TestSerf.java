@@ -1,6 +1,8 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message;
@@ -14,8 +16,6 @@ import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

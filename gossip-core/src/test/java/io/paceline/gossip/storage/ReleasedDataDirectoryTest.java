@@ -3,12 +3,12 @@ package io.paceline.gossip.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.local.CheckTimes;
-import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.CheckTimes;
+import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.files.AtomicFile;
+import io.paceline.common.files.AtomicFile;
 import io.paceline.gossip.ReleasedData;
 import io.paceline.gossip.message.PeerAddress;
 import java.io.IOException;

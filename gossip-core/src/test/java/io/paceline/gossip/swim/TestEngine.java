@@ -1,6 +1,8 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
@@ -9,8 +11,6 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.paceline.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -14,7 +15,6 @@ import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.memory.HeapBudget;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -2,9 +2,9 @@ package io.paceline.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

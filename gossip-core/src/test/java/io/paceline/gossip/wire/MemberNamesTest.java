@@ -3,9 +3,9 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.testing.Promise;
-import io.paceline.validation.Names;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

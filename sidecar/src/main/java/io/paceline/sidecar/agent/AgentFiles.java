@@ -1,7 +1,7 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.local.OriginRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.kubernetes.KubernetesPods;
 import io.paceline.kubernetes.PodsConfig;

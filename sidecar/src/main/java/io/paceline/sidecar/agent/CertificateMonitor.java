@@ -1,10 +1,10 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.CertificateMetrics;
-import io.paceline.tls.PemTls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

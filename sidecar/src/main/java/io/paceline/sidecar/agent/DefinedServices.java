@@ -1,12 +1,12 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.http.registration.Registration;
 import io.paceline.wiring.StoredNames;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.LoggingScheduler;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

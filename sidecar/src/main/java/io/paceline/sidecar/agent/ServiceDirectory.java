@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.files.FileProblem;
+import io.paceline.common.files.FileProblem;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.concurrent.Futures;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;

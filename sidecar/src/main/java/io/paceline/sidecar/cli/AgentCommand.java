@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.options.AgentOptions;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

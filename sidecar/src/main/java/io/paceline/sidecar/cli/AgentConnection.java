@@ -1,12 +1,12 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.options.HostAgent;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

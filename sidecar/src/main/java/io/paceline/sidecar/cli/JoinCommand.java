@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

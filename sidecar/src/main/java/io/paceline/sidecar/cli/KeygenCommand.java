@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.files.FileProblem;
+import io.paceline.common.files.FileProblem;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

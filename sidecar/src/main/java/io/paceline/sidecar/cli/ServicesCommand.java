@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.paceline.sidecar.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.paceline.files.AtomicFile;
-import io.paceline.files.FileProblem;
+import io.paceline.common.files.AtomicFile;
+import io.paceline.common.files.FileProblem;
+import io.paceline.common.tls.PemTls;
+import io.paceline.common.validation.Arguments;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.sidecar.ca.CertificateAuthority;
-import io.paceline.tls.PemTls;
-import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.files.FileProblem;
+import io.paceline.common.files.FileProblem;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.SecretFile;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.validation.DisplayText;
+import io.paceline.common.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

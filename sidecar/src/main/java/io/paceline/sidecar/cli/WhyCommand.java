@@ -3,9 +3,9 @@ package io.paceline.sidecar.cli;
 import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.sidecar.api.MemberDiagnosis;
-import io.paceline.validation.DisplayText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

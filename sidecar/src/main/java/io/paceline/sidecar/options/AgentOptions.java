@@ -1,6 +1,8 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.Paceline;
+import io.paceline.common.tls.PemTls;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
@@ -22,8 +24,6 @@ import io.paceline.settings.Settings;
 import io.paceline.settings.UnsafeBindException;
 import io.paceline.settings.Variables;
 import io.paceline.sidecar.log.AgentLog;
-import io.paceline.tls.PemTls;
-import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.secrets;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
-import io.paceline.files.AtomicFile;
+import io.paceline.common.files.AtomicFile;
 import io.paceline.http.access.Identity;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.SecretFile;

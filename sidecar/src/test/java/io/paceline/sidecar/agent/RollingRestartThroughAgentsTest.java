@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.selection.Chosen;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.Chosen;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Extended;
 import java.io.IOException;

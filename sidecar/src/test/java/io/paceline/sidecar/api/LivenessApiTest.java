@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;

@@ -3,11 +3,11 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.testing.Promise;
-import io.paceline.validation.DisplayText;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package io.paceline.testkit;
 
-import io.paceline.concurrent.OwnedThreads;
+import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.gossip.message.PeerAddress;
 import java.io.Closeable;
 import java.io.IOException;

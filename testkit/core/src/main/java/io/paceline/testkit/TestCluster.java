@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.paceline.Paceline;
-import io.paceline.concurrent.Interrupts;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.Interrupts;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;

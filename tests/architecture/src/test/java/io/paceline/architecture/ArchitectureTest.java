@@ -418,7 +418,7 @@ class ArchitectureTest {
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe("Unicode is folded", ArchitectureTest::foldsUnicode))
-        .because("io.paceline.validation.Names defines equal names")
+        .because("io.paceline.common.validation.Names defines equal names")
         .check(classes);
   }
 

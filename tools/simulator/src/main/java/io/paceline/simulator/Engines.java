@@ -1,12 +1,12 @@
 package io.paceline.simulator;
 
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.engine.Outbox;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.swim.MessageSizer;
-import io.paceline.memory.HeapBudget;
 import java.time.Instant;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.paceline.httpclient.attempt;
 
-import io.paceline.catalog.selection.CallAttempt;
-import io.paceline.validation.Names;
+import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.common.validation.Names;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;

@@ -1,8 +1,8 @@
 package io.paceline.httpclient.attempt;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.adapter.ServerNames;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.catalog.balancer.adapter.ServerNames;
+import io.paceline.common.concurrent.SharedThreads;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

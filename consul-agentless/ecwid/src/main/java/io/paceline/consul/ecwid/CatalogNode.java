@@ -2,9 +2,9 @@ package io.paceline.consul.ecwid;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.RegistryOwner;
-import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.RegistryOwner;
+import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;

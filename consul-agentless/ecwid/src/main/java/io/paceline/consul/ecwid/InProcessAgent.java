@@ -3,7 +3,7 @@ package io.paceline.consul.ecwid;
 import com.ecwid.consul.json.GsonFactory;
 import com.ecwid.consul.v1.agent.model.Self;
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;

@@ -1,7 +1,7 @@
 package io.paceline.http.access;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -4,7 +4,7 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.json.AcknowledgementsJson;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.access.Right;

@@ -1,10 +1,10 @@
 package io.paceline.http.blocking;
 
+import io.paceline.common.memory.HeapAccount;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
-import io.paceline.memory.HeapAccount;
-import io.paceline.memory.HeapBudget;
-import io.paceline.memory.HeapShare;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

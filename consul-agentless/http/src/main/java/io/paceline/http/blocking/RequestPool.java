@@ -1,6 +1,6 @@
 package io.paceline.http.blocking;
 
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 

@@ -1,6 +1,6 @@
 package io.paceline.http.blocking;
 
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;

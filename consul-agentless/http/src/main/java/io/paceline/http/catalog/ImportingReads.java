@@ -3,7 +3,7 @@ package io.paceline.http.catalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.snapshot.Failover;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;

@@ -2,7 +2,7 @@ package io.paceline.http.cluster;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.ClusterKeyring;

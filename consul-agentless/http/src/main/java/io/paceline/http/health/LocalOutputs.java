@@ -4,7 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MemberNode;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

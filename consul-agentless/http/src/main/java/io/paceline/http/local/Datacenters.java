@@ -3,9 +3,9 @@ package io.paceline.http.local;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.common.validation.Names;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
-import io.paceline.validation.Names;
 import java.util.Optional;
 
 /**

@@ -5,7 +5,7 @@ import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import java.util.List;

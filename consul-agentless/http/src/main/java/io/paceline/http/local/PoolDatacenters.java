@@ -3,7 +3,7 @@ package io.paceline.http.local;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.snapshot.Difference;
-import io.paceline.collect.Multiset;
+import io.paceline.common.collect.Multiset;
 import java.util.Collection;
 import java.util.List;
 

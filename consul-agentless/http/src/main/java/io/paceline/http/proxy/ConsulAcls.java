@@ -8,7 +8,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;

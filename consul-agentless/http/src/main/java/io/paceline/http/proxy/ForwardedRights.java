@@ -4,7 +4,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.Bytes;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import java.io.IOException;

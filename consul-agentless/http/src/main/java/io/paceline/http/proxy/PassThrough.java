@@ -1,7 +1,7 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;

@@ -2,7 +2,6 @@ package io.paceline.http.registration;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.OriginRegistry;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -10,6 +9,7 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;

@@ -1,6 +1,6 @@
 package io.paceline.http.routing;
 
-import io.paceline.concurrent.LoggedTask;
+import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.paceline.http.routing;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.concurrent.Futures;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.json.UnsupportedFieldException;
 import io.paceline.http.access.Right;
 import java.io.IOException;

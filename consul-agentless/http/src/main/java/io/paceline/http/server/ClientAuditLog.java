@@ -1,10 +1,10 @@
 package io.paceline.http.server;
 
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
-import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.paceline.http.server;
 
 import io.netty.channel.WriteBufferWaterMark;
-import io.paceline.memory.HeapShare;
+import io.paceline.common.memory.HeapShare;
 import java.time.Duration;
 
 /** The limits on all resources that a client can consume in the HTTP server. */

@@ -1,8 +1,8 @@
 package io.paceline.http.server;
 
+import io.paceline.common.tls.PemTls;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
-import io.paceline.tls.PemTls;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.Channel;
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.FairBudget;
+import io.paceline.common.memory.HeapAccount;
 import io.paceline.gossip.transport.Faults;
-import io.paceline.memory.FairBudget;
-import io.paceline.memory.HeapAccount;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.IdentityHashMap;

@@ -1,11 +1,11 @@
 package io.paceline.http.unsupported;
 
+import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.paceline.http.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
-import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Promise;
 import java.util.List;
 import java.util.Map;

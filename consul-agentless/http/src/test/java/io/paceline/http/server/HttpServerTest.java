@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.Right;
 import io.paceline.http.access.Rights;
@@ -12,7 +13,6 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.ByteArrayOutputStream;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
-import io.paceline.memory.HeapBudget;
 import io.paceline.testing.Promise;
 import java.io.BufferedReader;
 import java.io.IOException;

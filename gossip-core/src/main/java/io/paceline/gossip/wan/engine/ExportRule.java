@@ -2,7 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 
 /**
  * One export of a pool, such as {@code api-*@berlin}.

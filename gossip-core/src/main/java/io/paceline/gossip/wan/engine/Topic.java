@@ -3,11 +3,11 @@ package io.paceline.gossip.wan.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.FairBudget;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.memory.FairBudget;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
@@ -20,7 +21,6 @@ import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

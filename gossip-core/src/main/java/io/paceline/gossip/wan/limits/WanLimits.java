@@ -1,6 +1,6 @@
 package io.paceline.gossip.wan.limits;
 
-import io.paceline.memory.HeapShare;
+import io.paceline.common.memory.HeapShare;
 
 /** The fixed timing of links, and the limits on everything that a peer can cause to grow. */
 public final class WanLimits {

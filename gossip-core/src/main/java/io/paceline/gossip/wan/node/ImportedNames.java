@@ -3,7 +3,7 @@ package io.paceline.gossip.wan.node;
 import static io.paceline.catalog.source.CatalogSource.ALL;
 
 import io.paceline.catalog.Subscription;
-import io.paceline.validation.Names;
+import io.paceline.common.validation.Names;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -14,7 +14,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.SourceListener;
-import io.paceline.concurrent.SharedThreads;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.engine.EngineEvent;

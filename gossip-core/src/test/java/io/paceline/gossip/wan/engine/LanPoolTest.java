@@ -2,7 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.collect.SortedTree;
+import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.wan.WanConfig;

@@ -15,7 +15,7 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;

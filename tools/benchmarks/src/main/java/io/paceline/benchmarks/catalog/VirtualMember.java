@@ -6,13 +6,13 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.CatalogOutbox;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.memory.HeapBudget;
 import java.util.SplittableRandom;
 
 /** One catalog on the network of {@link VirtualMembers}. */

@@ -2,8 +2,8 @@ package io.paceline.benchmarks.scale;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.dns.DnsServer;

@@ -200,7 +200,7 @@ public final class SimulatorMain implements Callable<Integer> {
           Seeds situations,
       @Mixin Charts charts) {
     // The choosers would log thousands of ejections.
-    System.setProperty("org.slf4j.simpleLogger.log.io.paceline.catalog.selection", "error");
+    System.setProperty("org.slf4j.simpleLogger.log.io.paceline.catalog.balancer", "error");
     return runExperiment(
         () -> BalancerReport.of(situations.first(), situations.last()).write(out, charts.folder),
         charts);

@@ -1,0 +1,57 @@
+package io.paceline.catalog.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.paceline.catalog.ServiceEntry;
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * Counts the events of choosers in a Micrometer registry. Add it to each chooser with {@link
+ * ServiceChooser.Builder#listener}. It is the only class of this module that needs Micrometer,
+ * which is an optional dependency. Safe for use by many threads.
+ *
+ * <p>The counters are {@code paceline.chooser.ejections}, {@code paceline.chooser.retries} and
+ * {@code paceline.chooser.retries.rejected}. Each has the tag {@code service}, and appears with its
+ * first event. Ejections also have the tag {@code cause}, which is a {@link CallOutcome} in lower
+ * case.
+ */
+@SuppressWarnings("exports") // Micrometer is optional, so users of this module need not read it.
+public final class ChooserMeters implements ChooserListener {
+  private final MeterRegistry registry;
+
+  /** Creates a listener that counts in the given registry. */
+  public ChooserMeters(MeterRegistry registry) {
+    this.registry = requireNonNull(registry, "registry");
+  }
+
+  @Override
+  public void onEjection(ServiceEntry instance, CallOutcome cause, Duration duration) {
+    counter("ejections", "Instances that this caller ejected, because calls failed.", instance)
+        .tag("cause", cause.name().toLowerCase(Locale.ROOT))
+        .register(registry)
+        .increment();
+  }
+
+  @Override
+  public void onRetry(ServiceEntry failed, ServiceEntry next) {
+    counter("retries", "Attempts that were never sent, and went to another instance.", failed)
+        .register(registry)
+        .increment();
+  }
+
+  @Override
+  public void onRetryBudgetExhausted(ServiceEntry failed) {
+    counter("retries.rejected", "Calls that failed because the retry budget was used up.", failed)
+        .register(registry)
+        .increment();
+  }
+
+  private static Counter.Builder counter(String name, String description, ServiceEntry entry) {
+    return Counter.builder("paceline.chooser." + name)
+        .description(description)
+        .tag("service", entry.instance().service());
+  }
+}

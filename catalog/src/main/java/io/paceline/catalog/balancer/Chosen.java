@@ -1,0 +1,75 @@
+package io.paceline.catalog.balancer;
+
+import io.paceline.catalog.ServiceEntry;
+import java.util.Optional;
+
+/**
+ * An instance that a {@link ServiceChooser} chose. Calls without a {@link Routing} share one object
+ * for each instance. Safe for use by many threads.
+ */
+public final class Chosen {
+  /** This object as an optional. It is cached, so that choosing allocates nothing. */
+  final Optional<Chosen> present = Optional.of(this);
+
+  private final ServiceChooser chooser;
+  private final ServiceEntry entry;
+  private final InstanceLoad load;
+  private final HostProbe host;
+  private final Routing routing;
+
+  Chosen(ServiceChooser chooser, ServiceEntry entry, InstanceLoad load) {
+    this(
+        chooser,
+        entry,
+        load,
+        new HostProbe(entry, () -> chooser.probeTimeout(entry)),
+        Routing.DEFAULT);
+  }
+
+  private Chosen(
+      ServiceChooser chooser,
+      ServiceEntry entry,
+      InstanceLoad load,
+      HostProbe host,
+      Routing routing) {
+    this.chooser = chooser;
+    this.entry = entry;
+    this.load = load;
+    this.host = host;
+    this.routing = routing;
+  }
+
+  /** Returns the instance. */
+  public ServiceEntry entry() {
+    return entry;
+  }
+
+  /**
+   * Reports the start of a call; the attempt must be ended. Ejection and the least-loaded strategy
+   * know only the calls that are reported.
+   */
+  public CallAttempt begin() {
+    return chooser.begin(this);
+  }
+
+  /** Returns this instance as the choice for a call with the given routing. */
+  Chosen with(Routing value) {
+    return value.equals(routing) ? this : new Chosen(chooser, entry, load, host, value);
+  }
+
+  Routing routing() {
+    return routing;
+  }
+
+  ServiceChooser chooser() {
+    return chooser;
+  }
+
+  InstanceLoad load() {
+    return load;
+  }
+
+  HostProbe host() {
+    return host;
+  }
+}

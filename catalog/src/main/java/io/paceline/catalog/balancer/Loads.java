@@ -1,0 +1,11 @@
+package io.paceline.catalog.balancer;
+
+/** The load of the instances among which a strategy chooses, as observed by one caller. */
+@FunctionalInterface
+interface Loads {
+  /** The cost of an instance that is idle, and no worse than the others. None is lower. */
+  double IDLE = 1;
+
+  /** Returns the relative cost of one more call to the instance at this index. */
+  double cost(int index, long nowNanos);
+}

@@ -1,0 +1,70 @@
+package io.paceline.catalog.balancer;
+
+/**
+ * The mean and the variance of recent samples. A sample loses weight with each later sample, and
+ * with its {@linkplain ServiceBaseline#age age}.
+ *
+ * <p>One thread at a time may add samples. Other threads may read meanwhile, and then get a mix of
+ * two states, which is only a slightly wrong estimate.
+ */
+final class RecentMean {
+  /** How many standard errors a mean must be above another before chance is ruled out. */
+  private static final double STANDARD_ERRORS = 2;
+
+  private volatile double mean;
+  private volatile double variance;
+  private volatile double weight;
+  private volatile double updatedAtAge;
+
+  /**
+   * Adds a sample (West's weighted form of Welford's algorithm).
+   *
+   * @param window the number of samples that the mean remembers at most
+   */
+  void add(double sample, double age, int window) {
+    double total = Math.min(weightAt(age) + 1, window);
+    double distance = sample - mean;
+    double moved = mean + distance / total;
+    double before = variance;
+    variance = before + (distance * (sample - moved) - before) / total;
+    mean = moved;
+    weight = total;
+    updatedAtAge = age;
+  }
+
+  boolean isEmpty() {
+    return weight == 0;
+  }
+
+  double mean() {
+    return mean;
+  }
+
+  double variance() {
+    return variance;
+  }
+
+  /**
+   * Returns by how much this mean is certainly above the mean of all instances, or 0. This is the
+   * lower end of a confidence interval, so it falls to 0 as the samples age.
+   *
+   * @param tolerance a difference between the means that does not matter
+   * @param allowance how much of the samples' sum is excused, so that one outlier proves nothing
+   */
+  double excessOver(RecentMean all, double age, double tolerance, double allowance) {
+    double excess = mean - all.mean - tolerance;
+    if (excess <= 0) {
+      return 0;
+    }
+    double samples = weightAt(age);
+    if (excess * samples <= allowance) {
+      return 0;
+    }
+    double chance = STANDARD_ERRORS * Math.sqrt(Math.abs(all.variance) / samples);
+    return Math.max(0, excess - allowance / samples - chance);
+  }
+
+  private double weightAt(double age) {
+    return weight * Math.exp(Math.min(0, updatedAtAge - age));
+  }
+}

@@ -1,0 +1,98 @@
+package io.paceline.catalog.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceEntry;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says where a single call should go: to the instance that owns a hash key, or to instances that
+ * match a filter. Such a call is reported and retried like any other, and its retries keep the
+ * routing. Immutable.
+ *
+ * <pre>{@code
+ * Routing routing = Routing.key(userId).and(Routing.prefer(ServiceFilter.tag("canary")));
+ * }</pre>
+ *
+ * <p>A filter narrows the instances before the chooser looks at zones and subsets. So it also finds
+ * an instance that gets no other calls from this caller, but it never leaves the datacenter that
+ * the chooser uses. It runs for each instance on each call, on any thread, and must not block.
+ */
+public final class Routing {
+  /** No key and no filter: the chooser's strategy picks among all eligible instances. */
+  public static final Routing DEFAULT = new Routing("", null, null);
+
+  /** The hash key, or an empty string if there is none. */
+  final String key;
+
+  final @Nullable Predicate<ServiceEntry> required;
+  final @Nullable Predicate<ServiceEntry> preferred;
+
+  private Routing(
+      String key,
+      @Nullable Predicate<ServiceEntry> required,
+      @Nullable Predicate<ServiceEntry> preferred) {
+    this.key = key;
+    this.required = required;
+    this.preferred = preferred;
+  }
+
+  /**
+   * Sends all calls with this key to the same instance, whatever the chooser's strategy is. This is
+   * rendezvous hashing: callers that choose among the same instances agree, and if an instance is
+   * ejected or removed, only its own keys move. An empty text counts as no key.
+   */
+  public static Routing key(String key) {
+    return new Routing(requireNonNull(key, "key"), null, null);
+  }
+
+  /**
+   * Sends the call only to an instance that matches. If there is none, the call fails with a {@link
+   * NoInstanceException}.
+   */
+  public static Routing only(Predicate<? super ServiceEntry> filter) {
+    return new Routing("", requireNonNull(filter, "filter")::test, null);
+  }
+
+  /**
+   * Sends the call to an instance that matches, or to any other if all of those are unhealthy,
+   * draining or ejected.
+   */
+  public static Routing prefer(Predicate<? super ServiceEntry> filter) {
+    return new Routing("", null, requireNonNull(filter, "filter")::test);
+  }
+
+  /**
+   * Returns the combination of both routings. An instance must match the filters of both. If both
+   * have a key, the argument's key is used.
+   */
+  public Routing and(Routing other) {
+    return new Routing(
+        other.hasKey() ? other.key : key,
+        both(required, other.required),
+        both(preferred, other.preferred));
+  }
+
+  /** Returns whether the call has a hash key. */
+  public boolean hasKey() {
+    return !key.isEmpty();
+  }
+
+  /** Returns whether the call has a required or a preferred filter. */
+  public boolean hasFilter() {
+    return required != null || preferred != null;
+  }
+
+  boolean allows(ServiceEntry entry) {
+    return required == null || required.test(entry);
+  }
+
+  private static @Nullable Predicate<ServiceEntry> both(
+      @Nullable Predicate<ServiceEntry> one, @Nullable Predicate<ServiceEntry> other) {
+    if (one == null || other == null) {
+      return one == null ? other : one;
+    }
+    return one.and(other);
+  }
+}

@@ -1,0 +1,86 @@
+package io.paceline.catalog.balancer;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.eligibility.Shares;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The instances that a {@link ServiceChooser} chooses among at one moment, and their shares of the
+ * calls. Immutable.
+ */
+public final class Selection {
+  /** A selection without instances. */
+  public static final Selection EMPTY =
+      new Selection(Shares.EMPTY, Long.MAX_VALUE, Freshness.CURRENT);
+
+  private final Shares shares;
+  private final long validUntilEpochMillis;
+  private final Freshness freshness;
+
+  Selection(Shares shares, long validUntilEpochMillis, Freshness freshness) {
+    this.shares = shares;
+    this.validUntilEpochMillis = validUntilEpochMillis;
+    this.freshness = freshness;
+  }
+
+  Selection withFreshness(Freshness value) {
+    return new Selection(shares, validUntilEpochMillis, value);
+  }
+
+  Shares shares() {
+    return shares;
+  }
+
+  /** Returns the instances: first the near ones, then the far ones. */
+  public List<ServiceEntry> entries() {
+    return shares.entries();
+  }
+
+  /** Returns the number of instances. */
+  public int size() {
+    return shares.size();
+  }
+
+  /** Returns whether no instance is eligible. */
+  public boolean isEmpty() {
+    return shares.isEmpty();
+  }
+
+  /** Returns whether the selection is empty, but an eligible instance may exist. */
+  public boolean isUnknown() {
+    return isEmpty() && !freshness.isCurrent();
+  }
+
+  /** Returns how current the catalog's knowledge of the service is. */
+  public Freshness freshness() {
+    return freshness;
+  }
+
+  /** Returns the share of the calls for the instance at this index, above 0 and up to 1. */
+  public double share(int index) {
+    return shares.share(index);
+  }
+
+  /**
+   * Returns when a drain, a warm-up, the end of an ejection or new round trips change this
+   * selection. It is absent if only a change of the catalog or a new ejection does.
+   */
+  public Optional<Instant> validUntil() {
+    return validUntilEpochMillis == Long.MAX_VALUE
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochMilli(validUntilEpochMillis));
+  }
+
+  /** Like {@link #validUntil}, without allocation; {@link Long#MAX_VALUE} if absent. */
+  long validUntilEpochMillis() {
+    return validUntilEpochMillis;
+  }
+
+  @Override
+  public String toString() {
+    return shares.toString();
+  }
+}

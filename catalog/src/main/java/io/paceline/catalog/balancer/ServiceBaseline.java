@@ -1,0 +1,106 @@
+package io.paceline.catalog.balancer;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * What is normal for one caller's calls to one service: how long they take, and how many get an
+ * error. Each instance is judged against this, so there is no threshold to configure, and trouble
+ * that all instances share counts against none. Safe for use by many threads.
+ */
+final class ServiceBaseline {
+  /** The number of calls that are remembered for each instance. */
+  static final int WINDOW = 100;
+
+  private static final double MEMORY_NANOS = SECONDS.toNanos(10);
+  private static final double MEMORY_ROUNDS = 100;
+
+  /** Added to each duration, so that differences far below it do not count. */
+  private static final double RESOLUTION_NANOS = MILLISECONDS.toNanos(1);
+
+  /** The errors per call. */
+  final RecentMean errors = new RecentMean();
+
+  /** The {@linkplain #logOf logarithm} of the successful calls' durations. */
+  final RecentMean durations = new RecentMean();
+
+  // Written under the lock.
+  private final OverloadDetector overload = new OverloadDetector();
+  private volatile double age;
+  private volatile double meanNanos = RESOLUTION_NANOS;
+  private volatile double longNanos = Double.POSITIVE_INFINITY;
+
+  // Guarded by this.
+  private long agedAtNanos;
+  private double longestRun;
+
+  private volatile int instances = 1;
+
+  ServiceBaseline(long nowNanos) {
+    agedAtNanos = nowNanos;
+  }
+
+  /** Durations are averaged as logarithms, so that a few very long calls do not decide. */
+  static double logOf(long nanos) {
+    return Math.log(Math.max(0, nanos) + RESOLUTION_NANOS);
+  }
+
+  void instances(int count) {
+    instances = Math.max(1, count);
+  }
+
+  /**
+   * Returns the clock by which observations fade: their weight falls to 1/e with each unit. A unit
+   * lasts 10 s, or 100 calls for each instance if those take longer. By time alone, a caller that
+   * makes few calls would forget a bad instance before its next turn.
+   */
+  double age() {
+    return age;
+  }
+
+  /** Returns the mean duration of a successful call. */
+  double meanNanos() {
+    return meanNanos;
+  }
+
+  /** Returns a duration that few successful calls exceed; infinite before the first one. */
+  double longNanos() {
+    return longNanos;
+  }
+
+  /** Returns whether no instance has room for the calls of another one. */
+  boolean isOverloaded() {
+    return overload.isOverloaded();
+  }
+
+  /** Returns the most failures in a row after which an instance recently worked again. */
+  synchronized long longestHarmlessRun() {
+    return Math.round(longestRun);
+  }
+
+  synchronized void addHarmlessRun(long failures) {
+    longestRun = Math.max(longestRun, (double) Math.min(failures, WINDOW));
+  }
+
+  synchronized void addOutcome(double error, long nowNanos) {
+    double elapsed = Math.max(0, nowNanos - agedAtNanos);
+    agedAtNanos = nowNanos;
+    double step = Math.min(elapsed / MEMORY_NANOS, 1 / (MEMORY_ROUNDS * instances));
+    age = age + step;
+    longestRun *= 1 - step;
+    errors.add(error, age, WINDOW * instances);
+  }
+
+  synchronized void addNoResponse(long durationNanos) {
+    overload.onNoResponse(durationNanos);
+  }
+
+  synchronized void addSuccess(long durationNanos) {
+    durations.add(logOf(durationNanos), age, WINDOW * instances);
+    // The mean and the 98th percentile of a log-normal distribution.
+    double variance = Math.abs(durations.variance());
+    meanNanos = Math.exp(durations.mean() + variance / 2);
+    longNanos = Math.exp(durations.mean() + 2 * Math.sqrt(variance));
+    overload.onSuccess(durationNanos, meanNanos, age);
+  }
+}

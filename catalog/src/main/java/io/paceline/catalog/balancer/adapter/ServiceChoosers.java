@@ -1,0 +1,101 @@
+package io.paceline.catalog.balancer.adapter;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.Selection;
+import io.paceline.catalog.balancer.ServiceChooser;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@link ServiceChooser} for each name, for a client that is asked for services by name and
+ * should keep their instances while the catalog does not know them. It remembers only names that
+ * have instances, and of those the 4,096 that were used last. Thread-safe.
+ */
+public final class ServiceChoosers {
+  private static final int NAMES_MAX = 4_096;
+
+  private final Function<String, ServiceChooser> factory;
+
+  // Guarded by this.
+  private final Map<String, ServiceChooser> known =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  /** Creates an empty cache. The factory builds the chooser for a name that is not in it. */
+  public ServiceChoosers(Function<String, ServiceChooser> factory) {
+    this.factory = requireNonNull(factory, "factory");
+  }
+
+  /**
+   * Returns the chooser for a name. Call this for each request, because only the cached chooser
+   * knows the ejections.
+   */
+  public ServiceChooser chooser(String name) {
+    ServiceChooser remembered = get(name);
+    ServiceChooser chooser = remembered == null ? factory.apply(name) : remembered;
+    if (chooser.selection().isEmpty()) {
+      forget(name);
+      return chooser;
+    }
+    return remembered == null ? remember(name, chooser) : chooser;
+  }
+
+  /** Returns the {@linkplain ServiceChooser#selection selection} of a name's chooser. */
+  public Selection selection(String name) {
+    return chooser(name).selection();
+  }
+
+  /**
+   * Begins the first attempt of a call.
+   *
+   * @throws IOException if there is no instance, or the catalog is closed
+   */
+  public CallAttempt begin(String name, Routing routing) throws IOException {
+    try {
+      ServiceChooser chooser = chooser(name);
+      return chooser.choose(routing).orElseThrow(() -> chooser.noInstance(routing)).begin();
+    } catch (IllegalStateException closed) {
+      throw new IOException("could not call " + name + ": " + closed.getMessage(), closed);
+    }
+  }
+
+  /**
+   * Returns a future that completes when a call can begin. Only a call without an instance waits,
+   * for an answer that the catalog expects. If the catalog is closed, {@link #begin} reports that.
+   */
+  public CompletableFuture<Void> loaded(String name, ServiceCatalog catalog) {
+    try {
+      return selection(name).isEmpty()
+          ? catalog.load(name)
+          : CompletableFuture.completedFuture(null);
+    } catch (IllegalStateException closed) {
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  private synchronized @Nullable ServiceChooser get(String name) {
+    return known.get(name);
+  }
+
+  private synchronized void forget(String name) {
+    known.remove(name);
+  }
+
+  /**
+   * Caches a chooser and returns the cached one, so that concurrent first calls share a chooser.
+   */
+  private synchronized ServiceChooser remember(String name, ServiceChooser chooser) {
+    ServiceChooser first = known.computeIfAbsent(name, unused -> chooser);
+    if (known.size() > NAMES_MAX) {
+      known.remove(known.keySet().iterator().next());
+    }
+    return first;
+  }
+}

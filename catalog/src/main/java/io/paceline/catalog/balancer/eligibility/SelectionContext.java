@@ -1,0 +1,75 @@
+package io.paceline.catalog.balancer.eligibility;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.RoundTrips;
+import io.paceline.common.validation.Arguments;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The caller and the time of a selection. */
+@AutoValue
+public abstract class SelectionContext {
+
+  SelectionContext() {}
+
+  /** Returns the context of an anonymous caller without locality data. */
+  public static SelectionContext at(Instant now) {
+    return builder(now).build();
+  }
+
+  /** Returns a builder with the defaults. */
+  public static Builder builder(Instant now) {
+    return new AutoValue_SelectionContext.Builder().now(now).roundTrips(RoundTrips.UNKNOWN);
+  }
+
+  /** Returns a builder with these settings. */
+  public abstract Builder toBuilder();
+
+  /** See {@link Builder#now}. */
+  public abstract Instant now();
+
+  /** See {@link Builder#caller}. */
+  public abstract Optional<String> caller();
+
+  /** See {@link Builder#zone}. */
+  public abstract Optional<String> zone();
+
+  /** See {@link Builder#roundTrips}. */
+  public abstract RoundTrips roundTrips();
+
+  long nowEpochMillis() {
+    return now().toEpochMilli();
+  }
+
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
+
+    /** Sets the wall-clock time for evaluating drain and warm-up. */
+    public abstract Builder now(Instant value);
+
+    /**
+     * Identifies the caller, for example by its node's name. It determines the caller's subset of a
+     * large service. Default, or if empty: anonymous.
+     */
+    public Builder caller(String value) {
+      return caller(Arguments.unlessEmpty("caller", value));
+    }
+
+    /** Sets the caller's zone. Default, or if empty: unknown. */
+    public Builder zone(String value) {
+      return zone(Arguments.unlessEmpty("zone", value));
+    }
+
+    /** Sets estimated round trips from the caller to nodes. Default: unknown. */
+    public abstract Builder roundTrips(RoundTrips value);
+
+    /** Builds the context. */
+    public abstract SelectionContext build();
+
+    abstract Builder caller(Optional<String> value);
+
+    abstract Builder zone(Optional<String> value);
+  }
+}

@@ -1,0 +1,186 @@
+package io.paceline.catalog.balancer.eligibility;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.common.hash.StableHash;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
+ * so thread-safe.
+ */
+public final class Shares {
+  /** No instances. */
+  public static final Shares EMPTY = new Shares(List.of(), new double[0], 0, Long.MAX_VALUE);
+
+  private final List<ServiceEntry> entries;
+  private final double[] cumulative;
+  private final boolean uniform;
+  private final int near;
+  private final long validUntilEpochMillis;
+
+  /** Computed for the first key, because most callers have none. */
+  private volatile long @Nullable [] entryHashes;
+
+  /**
+   * Creates the shares.
+   *
+   * @param weights one positive weight for each entry
+   * @param near how many of the first entries are near
+   */
+  Shares(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
+    this.entries = List.copyOf(entries);
+    this.cumulative = cumulative(weights);
+    this.uniform = Arrays.stream(weights).allMatch(weight -> weight == weights[0]);
+    this.near = near;
+    this.validUntilEpochMillis = validUntilEpochMillis;
+  }
+
+  /** Returns the instances at these ascending indexes, with their shares in the same proportion. */
+  public Shares only(int[] indexes) {
+    return new Shares(
+        Arrays.stream(indexes).mapToObj(entries::get).toList(),
+        Arrays.stream(indexes).mapToDouble(i -> uniform ? 1 : share(i)).toArray(),
+        (int) Arrays.stream(indexes).filter(i -> i < near).count(),
+        validUntilEpochMillis);
+  }
+
+  private static double[] cumulative(double[] weights) {
+    double[] sums = weights.clone();
+    for (int i = 1; i < sums.length; i++) {
+      sums[i] += sums[i - 1];
+    }
+    return sums;
+  }
+
+  /** Returns the near instances, then the far ones, each group in the order of the view. */
+  public List<ServiceEntry> entries() {
+    return entries;
+  }
+
+  /** Returns the number of instances. */
+  public int size() {
+    return entries.size();
+  }
+
+  /** Returns whether no instance is eligible. */
+  public boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  /** Returns how many of the first {@link #entries} are near; without a locality, all are. */
+  int near() {
+    return near;
+  }
+
+  /** Returns the part of all work that an instance should get, above 0 and up to 1. */
+  public double share(int index) {
+    double below = index == 0 ? 0 : cumulative[index - 1];
+    return (cumulative[index] - below) / total();
+  }
+
+  /**
+   * Returns when a drain, a warm-up or new round trips change the shares; {@link Long#MAX_VALUE} if
+   * only a change of the catalog does.
+   */
+  public long validUntilEpochMillis() {
+    return validUntilEpochMillis;
+  }
+
+  /**
+   * Returns distinct instances in weighted random order, to be tried in sequence. An instance with
+   * twice the share is twice as likely to be first [1].
+   *
+   * <p>[1] P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information
+   * Processing Letters 97(5), 2006.
+   *
+   * @param max the maximum number of instances
+   */
+  public List<ServiceEntry> shuffled(int max, RandomGenerator random) {
+    record Ticket(double time, ServiceEntry entry) {}
+    List<Ticket> tickets = new ArrayList<>(size());
+    for (int i = 0; i < size(); i++) {
+      tickets.add(new Ticket(-Math.log(1 - random.nextDouble()) / share(i), entries.get(i)));
+    }
+    tickets.sort((a, b) -> Double.compare(a.time, b.time));
+    return tickets.stream().limit(max).map(Ticket::entry).toList();
+  }
+
+  /** Returns whether all instances have the same share. */
+  public boolean isUniform() {
+    return uniform;
+  }
+
+  /**
+   * Returns the instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive).
+   */
+  public int at(double point) {
+    if (uniform) {
+      return (int) (point * size());
+    }
+    int found = Arrays.binarySearch(cumulative, point * total());
+    return Math.min(found < 0 ? -found - 1 : found + 1, size() - 1);
+  }
+
+  /**
+   * Returns the instance that a key belongs to: the one with the highest score (rendezvous hashing
+   * [1] with weights [2]). Adding or removing an instance moves only its own keys, and all callers
+   * agree without coordination.
+   *
+   * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
+   * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
+   * SDC 2015: the score is -weight / ln(hash), which gives shares in exact proportion.
+   */
+  public int rendezvous(long keyHash) {
+    long[] hashes = entryHashes;
+    if (hashes == null) {
+      hashes = entries.stream().mapToLong(Shares::hash).toArray();
+      entryHashes = hashes;
+    }
+    int best = 0;
+    double bestScore = -1;
+    for (int i = 0; i < hashes.length; i++) {
+      double score = score(keyHash, hashes[i], share(i));
+      if (score > bestScore) {
+        best = i;
+        bestScore = score;
+      }
+    }
+    return best;
+  }
+
+  /** Hashes the stable identity of an instance: its node and id. */
+  static long hash(ServiceEntry entry) {
+    return StableHash.mix(
+        StableHash.of(entry.node().name()) * 31 + StableHash.of(entry.instance().id()));
+  }
+
+  static double score(long keyHash, long entryHash, double weight) {
+    long bits = StableHash.mix(keyHash ^ entryHash) >>> 11;
+    return -weight / Math.log((bits + 0.5) * 0x1p-53); // above 0 and below 1
+  }
+
+  private double total() {
+    return cumulative[cumulative.length - 1];
+  }
+
+  @Override
+  public String toString() {
+    return IntStream.range(0, size())
+        .mapToObj(
+            i ->
+                String.format(
+                    Locale.ROOT,
+                    "%s/%s %.3f",
+                    entries.get(i).node().name(),
+                    entries.get(i).instance().id(),
+                    share(i)))
+        .toList()
+        .toString();
+  }
+}

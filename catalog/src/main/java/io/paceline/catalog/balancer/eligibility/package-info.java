@@ -1,0 +1,9 @@
+/**
+ * Computes which instances are eligible for new work, and their shares of it. The Java API, DNS and
+ * HTTP all use {@link io.paceline.catalog.balancer.eligibility.Selector}, so that they prefer the same
+ * instances. Not API.
+ */
+@NullMarked
+package io.paceline.catalog.balancer.eligibility;
+
+import org.jspecify.annotations.NullMarked;

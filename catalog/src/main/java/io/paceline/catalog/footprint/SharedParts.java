@@ -1,0 +1,75 @@
+package io.paceline.catalog.footprint;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.common.collect.OrderedMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lets instances share what they have in common: the service's name, the zone, tags, attributes,
+ * meta pairs and checks. They remain ordinary objects, so reading them costs nothing extra. Not
+ * thread-safe.
+ */
+public final class SharedParts {
+  private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);
+  private final CountingInterner<String> services = new CountingInterner<>(HeapSize::ofService);
+  private final CountingInterner<List<String>> tags = new CountingInterner<>(HeapSize::ofTags);
+  private final CountingInterner<TxtAttributes> attributes = new CountingInterner<>(HeapSize::of);
+  private final CountingInterner<Map.Entry<String, String>> pairs =
+      new CountingInterner<>(
+          HeapSize::of,
+          pair -> Map.entry(texts.acquire(pair.getKey()), pair.getValue()),
+          pair -> texts.release(pair.getKey()));
+  private final CountingInterner<List<CheckReport>> checks =
+      new CountingInterner<>(
+          HeapSize::of,
+          list -> List.copyOf(list.stream().map(this::acquireTexts).toList()),
+          list -> list.forEach(this::releaseTexts));
+
+  /** Returns an equal instance, which the caller must {@link #release} later. */
+  public ServiceInstance acquire(ServiceInstance instance) {
+    return instance.toBuilder()
+        .service(services.acquire(instance.service()))
+        .zone(instance.zone().map(texts::acquire).orElse(""))
+        .tags(tags.acquire(instance.tags()))
+        .attributes(attributes.acquire(instance.attributes()))
+        .meta(OrderedMap.<String, String>copyOf(instance.meta()).withSharedEntries(pairs::acquire))
+        .checks(checks.acquire(instance.checks()))
+        .build();
+  }
+
+  /** Ends the use of an instance that {@link #acquire} has returned. */
+  public void release(ServiceInstance instance) {
+    services.release(instance.service());
+    instance.zone().ifPresent(texts::release);
+    tags.release(instance.tags());
+    attributes.release(instance.attributes());
+    instance.meta().entrySet().forEach(pairs::release);
+    checks.release(instance.checks());
+  }
+
+  /** Returns how much less the instances take than the sum of their {@link HeapSize}. */
+  public long savedBytes() {
+    return texts.savedBytes()
+        + services.savedBytes()
+        + tags.savedBytes()
+        + attributes.savedBytes()
+        + pairs.savedBytes()
+        + checks.savedBytes();
+  }
+
+  private CheckReport acquireTexts(CheckReport check) {
+    return check.toBuilder()
+        .name(texts.acquire(check.name()))
+        .type(texts.acquire(check.type()))
+        .notes(texts.acquire(check.notes()))
+        .output(texts.acquire(check.output()))
+        .build();
+  }
+
+  private void releaseTexts(CheckReport check) {
+    List.of(check.name(), check.type(), check.notes(), check.output()).forEach(texts::release);
+  }
+}

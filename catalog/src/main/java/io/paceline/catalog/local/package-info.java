@@ -1,8 +1,0 @@
-/**
- * Keeps the services of this process: stores them, publishes them, and runs their health checks.
- * Start with {@link io.paceline.catalog.local.LocalRegistry}. Not API.
- */
-@NullMarked
-package io.paceline.catalog.local;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,171 @@
+package io.paceline.catalog.registry.local;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.probe.CheckSource;
+import io.paceline.common.validation.Names;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives alias checks the health of their targets (Consul: {@code CheckAlias}). It watches the
+ * catalog from the first alias of another node until no alias is left. Belongs to the timer's
+ * thread.
+ */
+final class AliasChecks {
+  /** Changes within this time are evaluated together; it also slows down a cycle of aliases. */
+  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final String nodeName;
+  private final Supplier<ServiceCatalog> catalog;
+  private final Supplier<RegistryState> local;
+  private final CheckTimer timer;
+
+  /** The running alias checks, each with the key of the service that it belongs to. */
+  private final Map<RunningCheck, String> aliases = new LinkedHashMap<>();
+
+  private @Nullable Subscription watch;
+  private boolean due;
+
+  AliasChecks(
+      String nodeName,
+      Supplier<ServiceCatalog> catalog,
+      Supplier<RegistryState> local,
+      CheckTimer timer) {
+    this.nodeName = nodeName;
+    this.catalog = catalog;
+    this.local = local;
+    this.timer = timer;
+  }
+
+  void onStarted(String serviceKey, RunningCheck running) {
+    if (running.source() instanceof CheckSource.Alias alias) {
+      aliases.put(running, serviceKey);
+      if (watch == null && !isLocal(alias)) {
+        watch = catalog.get().watchAll(snapshot -> onChange(), timer::execute);
+      }
+      onChange();
+    }
+  }
+
+  void onStopped(RunningCheck running) {
+    aliases.remove(running);
+    if (aliases.isEmpty() && watch != null) {
+      watch.close();
+      watch = null;
+    }
+  }
+
+  /**
+   * Schedules an evaluation of all aliases. It is also called for local changes, which the catalog
+   * of an agentless client does not show.
+   */
+  void onChange() {
+    if (!due && !aliases.isEmpty()) {
+      due = true;
+      timer.schedule(DELAY_NANOS, this::evaluateAll);
+    }
+  }
+
+  private void evaluateAll() {
+    due = false;
+    aliases.keySet().forEach(this::evaluate);
+  }
+
+  /**
+   * Reports the target's health to an alias check. A stale catalog can only make the check
+   * critical, and an unknown one gives no result. Without a result, the check keeps its status
+   * until that expires.
+   */
+  void evaluate(RunningCheck running) {
+    CheckSource.Alias alias = (CheckSource.Alias) running.source();
+    Freshness freshness = isLocal(alias) ? Freshness.CURRENT : catalog.get().snapshot().freshness();
+    CheckResult result = result(requireNonNull(aliases.get(running)), running);
+    if (freshness.isCurrent()
+        || (freshness.isStale() && result.status() == HealthStatus.CRITICAL)) {
+      running.report(result);
+    }
+  }
+
+  private CheckResult result(String serviceKey, RunningCheck running) {
+    CheckSource.Alias alias = (CheckSource.Alias) running.source();
+    String node = alias.node().isEmpty() ? nodeName : alias.node();
+    String id = alias.serviceId();
+    Optional<Stream<CheckReport>> found =
+        isLocal(alias) ? localChecks(id, serviceKey, running.check().id()) : remoteChecks(node, id);
+    String missing =
+        id.isEmpty()
+            ? "Node " + node + " could not be found"
+            : "Service " + id + " could not be found on node " + node;
+    return found.map(AliasChecks::worst).orElse(CheckResult.critical(missing));
+  }
+
+  private boolean isLocal(CheckSource.Alias alias) {
+    return alias.node().isEmpty() || Names.equal(alias.node(), nodeName);
+  }
+
+  /**
+   * Returns the target's local checks, without the alias check itself, which would keep itself
+   * critical.
+   */
+  private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
+    ServiceTable services = local.get().services();
+    if (!id.isEmpty() && services.get(id) == null) {
+      return Optional.empty();
+    }
+    List<CheckReport> checks = new ArrayList<>();
+    for (String key : List.of(RegisteredService.NODE, id)) {
+      ServiceInstance instance =
+          requireNonNullElseGet(services.get(key), LocalService::node).instance();
+      checks.addAll(
+          (key.equals(ownKey) ? instance.toBuilder().removeCheck(ownCheckId).build() : instance)
+              .checks());
+    }
+    return Optional.of(checks.stream());
+  }
+
+  private Optional<Stream<CheckReport>> remoteChecks(String node, String id) {
+    CatalogSnapshot snapshot = catalog.get().snapshot();
+    Stream<ServiceInstance> atNode =
+        snapshot.services().stream()
+            .flatMap(view -> view.entries().stream())
+            .map(ServiceEntry::instance)
+            .filter(instance -> Names.equal(instance.node().orElseThrow(), node));
+    return id.isEmpty()
+        ? snapshot
+            .node(node)
+            .map(known -> atNode.flatMap(i -> i.checks().stream()).filter(CheckReport::isNodeCheck))
+        : atNode.filter(i -> i.id().equals(id)).findFirst().map(i -> i.checks().stream());
+  }
+
+  private static CheckResult worst(Stream<CheckReport> checks) {
+    return checks
+        .filter(check -> check.status() != HealthStatus.PASSING)
+        .max(Comparator.comparing(CheckReport::status))
+        .map(
+            check ->
+                CheckResult.of(
+                    check.status(),
+                    "Aliased check \"" + check.name() + "\" failing: " + check.output()))
+        .orElse(CheckResult.passing("All checks passing."));
+  }
+}

@@ -1,0 +1,89 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import java.util.Optional;
+
+/**
+ * The current result of a check. The status changes only after enough consecutive better or worse
+ * results. The output comes from the latest run with that status. It has no clock.
+ */
+final class CheckState {
+  private final HealthCheck check;
+
+  private HealthStatus status;
+  private String output;
+
+  /** Results in a row that are better (negative) or worse (positive) than the status. */
+  private int run;
+
+  /** Creates the state with the given initial result. */
+  CheckState(HealthCheck check, CheckReport last) {
+    this.check = check;
+    this.status = last.status();
+    this.output = last.output();
+  }
+
+  /**
+   * Returns the result of a check before its first run.
+   *
+   * @param before the result of the check that it replaces, if any
+   */
+  static CheckReport first(HealthCheck check, Optional<CheckReport> before) {
+    return CheckReport.builder(
+            check.id(), before.map(CheckReport::status).orElse(check.initially()))
+        .name(check.name())
+        .type(check.type())
+        .notes(check.notes())
+        .output(before.map(CheckReport::output).orElse(""))
+        .build();
+  }
+
+  HealthStatus status() {
+    return status;
+  }
+
+  /**
+   * Applies the result of a run.
+   *
+   * @return whether the status or the output changed
+   */
+  boolean on(CheckResult result) {
+    int order = result.status().compareTo(status);
+    if (order == 0) {
+      return set(result);
+    }
+    boolean worse = order > 0;
+    run = worse == run > 0 ? run : 0;
+    run += worse ? 1 : -1;
+    int needed = worse ? check.failuresBeforeCritical() : check.successesBeforePassing();
+    if (Math.abs(run) >= needed) {
+      return set(result);
+    }
+    return run >= check.failuresBeforeWarning() && show(CheckResult.warning(result.output()));
+  }
+
+  /** Applies a result regardless of thresholds; false if nothing changed. */
+  boolean set(CheckResult result) {
+    run = 0;
+    return show(result);
+  }
+
+  private boolean show(CheckResult result) {
+    CheckReport before = record();
+    status = result.status();
+    output = result.output();
+    return !record().equals(before);
+  }
+
+  CheckReport record() {
+    return CheckReport.builder(check.id(), status)
+        .name(check.name())
+        .type(check.type())
+        .notes(check.notes())
+        .output(output)
+        .build();
+  }
+}

@@ -1,0 +1,118 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.footprint.HeapSize;
+import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
+import io.paceline.common.memory.FairBudget;
+import io.paceline.common.memory.HeapShare;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Keeps a client that may register only some services from using up the room of the others.
+ *
+ * <p>Each record is charged to its tenant: the token or the Kubernetes namespace that registered
+ * it. By the rule of {@link FairBudget}, a tenant may hold as much as it leaves free. The charge
+ * includes room for the outputs of the record's checks, and for its maintenance. So these changes
+ * cost nothing later, and a tenant can make them however much the others have registered since.
+ */
+final class FairShares {
+  /**
+   * The memory that all tenants share. The registry and the log each have a copy, and peers accept
+   * 16 MiB of one member.
+   */
+  static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
+
+  private static final int OUTPUT_BYTES = 2 * CheckReport.OUTPUT_BYTES_MAX;
+
+  /**
+   * The room reserved for maintenance, which is enough for a reason of about 300 characters. A
+   * longer one is charged.
+   */
+  private static final int MAINTENANCE_BYTES = 1_536;
+
+  private record Tenant(Origin.Kind kind, String name, Optional<ServiceToken> consulToken) {
+    /**
+     * Returns the tenant that a service is charged to. The ID of a pod's instance begins with
+     * {@code pod:NAMESPACE:}.
+     */
+    static Tenant of(LocalService service) {
+      Origin origin = service.origin();
+      String name =
+          origin.kind() == Origin.Kind.POD
+              ? service.key().replaceFirst("^(pod:[^:]*):.*", "$1")
+              : origin.name();
+      // Clients without a token of the agent are told apart by their tokens for Consul.
+      return new Tenant(origin.kind(), name, name.isEmpty() ? service.token() : Optional.empty());
+    }
+  }
+
+  private FairShares() {}
+
+  /**
+   * Verifies that each tenant whose charge has grown stays within its share.
+   *
+   * @throws IllegalArgumentException if one does not
+   */
+  static void require(ServiceTable before, Map<String, Optional<LocalService>> changes) {
+    Map<Tenant, Long> growth = new HashMap<>();
+    changes.forEach(
+        (id, after) -> {
+          Optional.ofNullable(before.get(id))
+              .ifPresent(old -> growth.merge(Tenant.of(old), -charge(old), Long::sum));
+          after.ifPresent(now -> growth.merge(Tenant.of(now), charge(now), Long::sum));
+        });
+    growth.forEach(
+        (tenant, bytes) -> {
+          if (bytes > 0) {
+            requireShare(tenant, before.with(changes).all());
+          }
+        });
+  }
+
+  private static void requireShare(Tenant tenant, List<LocalService> all) {
+    long own = 0;
+    long others = 0;
+    for (LocalService service : all) {
+      if (Tenant.of(service).equals(tenant)) {
+        own += charge(service);
+      } else {
+        others += size(service.instance());
+      }
+    }
+    long share = FairBudget.room(0, others, BYTES_MAX);
+    if (own > share) {
+      throw new IllegalArgumentException(
+          ("the services of this client would take %s bytes of memory, but its share of the"
+                  + " agent's room is %s; deregister those that it no longer needs")
+              .formatted(own, share));
+    }
+  }
+
+  /** Returns the size of a record with the outputs of its checks, and in maintenance. */
+  private static long charge(LocalService service) {
+    ServiceInstance instance = service.instance();
+    ServiceInstance regular = service.withoutMaintenance().instance();
+    List<CheckReport> silent =
+        regular.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
+    long plain = size(regular.toBuilder().checks(silent).build());
+    long maintenance = size(instance) - size(regular);
+    long definitions =
+        service.checks().stream()
+            .mapToLong(check -> LocalService.chars(check.definition().orElse(Map.of())))
+            .sum();
+    return plain
+        + (long) OUTPUT_BYTES * silent.size()
+        + Math.max(MAINTENANCE_BYTES, maintenance)
+        + definitions;
+  }
+
+  /** Returns the heap size of an instance in the log, which holds it both decoded and encoded. */
+  private static long size(ServiceInstance instance) {
+    return 2 * HeapSize.of(instance);
+  }
+}

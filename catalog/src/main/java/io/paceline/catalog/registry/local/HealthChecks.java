@@ -1,0 +1,198 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the checks of local services, indexed by service and id. It reports results and does not
+ * modify services. Confined to the timer's thread.
+ */
+final class HealthChecks {
+  /** Called on the timer's thread; must not block. */
+  interface Listener {
+    /**
+     * The status or the output of a check changed.
+     *
+     * @param urgent whether the status changed, or this is the first output of a failing check
+     */
+    void onResult(String serviceId, CheckReport result, boolean urgent);
+
+    /**
+     * A check was critical for as long as its {@link HealthCheck#deregisterAfter} allows. Called
+     * again after the same time if the check still runs.
+     */
+    void onCriticalForTooLong(String serviceId, HealthCheck check);
+
+    /** A result is valid for notably longer than its stored times say. */
+    void onRenewed();
+  }
+
+  private final Listener listener;
+  private final CheckTimer timer;
+  private final RandomGenerator random;
+  private final Prober prober;
+  private final AliasChecks aliases;
+  private final Map<String, Started> byService = new HashMap<>();
+
+  /** The running checks of a service, by ID. */
+  private record Started(LocalService service, Map<String, RunningCheck> checks) {}
+
+  HealthChecks(
+      Listener listener,
+      AliasChecks aliases,
+      CheckTimer timer,
+      RandomGenerator random,
+      Prober prober) {
+    this.listener = listener;
+    this.aliases = aliases;
+    this.timer = timer;
+    this.random = random;
+    this.prober = prober;
+  }
+
+  /**
+   * Replaces the running checks of a service. Unchanged checks keep running; a TTL that is
+   * registered again restarts, as in Consul.
+   *
+   * @param restored the times of the checks that continue after a restart, by id
+   */
+  void run(LocalService service, Map<String, CheckTimes> restored) {
+    String id = service.key();
+    Map<String, RunningCheck> before = continuedBy(service);
+    Map<String, RunningCheck> now = new LinkedHashMap<>();
+    for (HealthCheck check : service.checks()) {
+      RunningCheck running = before.get(check.id());
+      if (running == null || !isSame(running.check(), check)) {
+        if (running != null && check.isTtl()) {
+          listener.onRenewed(); // an unchanged registration is not stored
+        }
+        running = start(id, check, service.result(check), restored.get(check.id()));
+      }
+      now.put(check.id(), running);
+    }
+    stopAll(checksOf(id), now);
+    if (now.isEmpty()) {
+      byService.remove(id);
+    } else {
+      byService.put(id, new Started(service, now));
+    }
+  }
+
+  private Map<String, RunningCheck> checksOf(String serviceId) {
+    Started started = byService.get(serviceId);
+    return started == null ? Map.of() : started.checks();
+  }
+
+  /** Returns the running checks that a service may keep: none if its ID had another owner. */
+  private Map<String, RunningCheck> continuedBy(LocalService service) {
+    Started started = byService.get(service.key());
+    return started != null && started.service().isContinuedBy(service)
+        ? started.checks()
+        : Map.of();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check restarts the TTL
+  private static boolean isSame(HealthCheck running, HealthCheck wanted) {
+    return running == wanted
+        || (!wanted.isTtl()
+            && wanted.definition().isPresent()
+            && wanted.definition().equals(running.definition()));
+  }
+
+  private RunningCheck start(
+      String id, HealthCheck check, CheckReport last, @Nullable CheckTimes restored) {
+    RunningCheck.Listener resultListener =
+        new RunningCheck.Listener() {
+          @Override
+          public void onResult(CheckReport result, boolean urgent) {
+            listener.onResult(id, result, urgent);
+          }
+
+          @Override
+          public void onCriticalForTooLong(HealthCheck critical) {
+            listener.onCriticalForTooLong(id, critical);
+          }
+
+          @Override
+          public void onRenewed() {
+            listener.onRenewed();
+          }
+
+          @Override
+          public void onAliasDue(RunningCheck alias) {
+            aliases.evaluate(alias);
+          }
+        };
+    RunningCheck started = new RunningCheck(check, last, timer, random, prober, resultListener);
+    if (restored == null) {
+      started.start();
+    } else {
+      started.resume(restored);
+    }
+    aliases.onStarted(id, started);
+    return started;
+  }
+
+  /** Returns a service with the present times of its checks, which need not have started yet. */
+  StoredService toStore(LocalService service, long epochMillis) {
+    Map<String, RunningCheck> started = continuedBy(service);
+    Map<String, CheckTimes> times = new HashMap<>();
+    for (HealthCheck check : service.checks()) {
+      RunningCheck running = started.get(check.id());
+      times.put(
+          check.id(),
+          running != null && isSame(running.check(), check)
+              ? running.timesToStore(epochMillis)
+              : RunningCheck.initialTimes(check, epochMillis));
+    }
+    return new StoredService(
+        service.key(),
+        service.origin(),
+        service.storedInstance(),
+        service.checks(),
+        times,
+        service.token());
+  }
+
+  /** Ends all checks of a service. */
+  void stop(String serviceId) {
+    stopAll(checksOf(serviceId), Map.of());
+    byService.remove(serviceId);
+  }
+
+  /** Ends every check, and closes the sockets of those that are running. */
+  void stopAll() {
+    List.copyOf(byService.keySet()).forEach(this::stop);
+  }
+
+  private void stopAll(Map<String, RunningCheck> before, Map<String, RunningCheck> now) {
+    before.forEach(
+        (id, running) -> {
+          if (!running.equals(now.get(id))) {
+            running.stop();
+            aliases.onStopped(running);
+          }
+        });
+  }
+
+  /**
+   * Applies a result that the service reports to one of its TTL checks.
+   *
+   * @throws IllegalArgumentException if there is no such check
+   */
+  void report(String serviceId, String checkId, CheckResult result) {
+    RunningCheck running = checksOf(serviceId).get(checkId);
+    if (running == null || !running.check().isTtl()) {
+      throw new IllegalArgumentException(
+          "service \"" + serviceId + "\" has no TTL check \"" + checkId + "\"");
+    }
+    running.report(result);
+  }
+}

@@ -1,0 +1,219 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
+import io.paceline.common.validation.Names;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A registered service, and the changes that can be made to it.
+ *
+ * @param restored whether it was loaded from the data directory and not registered again since
+ * @param restarting whether its drain is one of {@link Draft#drainUntilRestart}
+ */
+record LocalService(
+    String key,
+    Origin origin,
+    ServiceInstance instance,
+    List<HealthCheck> checks,
+    Optional<ServiceToken> token,
+    boolean restored,
+    boolean restarting)
+    implements RegisteredService {
+  private static final String MAINTENANCE = "maintenance";
+  private static final int DEFINITION_CHARS_MAX = 8_192;
+
+  LocalService {
+    checks = List.copyOf(checks);
+  }
+
+  static LocalService restored(StoredService stored) {
+    return new LocalService(
+        stored.key(),
+        stored.origin(),
+        stored.instance(),
+        stored.checks(),
+        stored.token(),
+        true,
+        false);
+  }
+
+  /** Returns a node without checks. */
+  static LocalService node() {
+    return new LocalService(
+        NODE,
+        Origin.JAVA,
+        ServiceInstance.builder("node").port(0).build(),
+        List.of(),
+        Optional.empty(),
+        false,
+        false);
+  }
+
+  boolean isNode() {
+    return key.isEmpty();
+  }
+
+  /**
+   * Returns whether a registration under this service's ID continues it. Any other one starts from
+   * an empty record, so that a former owner of the ID leaves nothing behind.
+   */
+  boolean isContinuedBy(Origin from, ServiceInstance described) {
+    return origin.equals(from) && Names.equal(instance.service(), described.service());
+  }
+
+  boolean isContinuedBy(LocalService next) {
+    return isContinuedBy(next.origin, next.instance);
+  }
+
+  LocalService withToken(ServiceToken value) {
+    return new LocalService(
+        key, origin, instance, checks, Optional.of(value), restored, restarting);
+  }
+
+  LocalService withRestarting(boolean value) {
+    return new LocalService(key, origin, instance, checks, token, restored, value);
+  }
+
+  /** Returns whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
+  boolean isRestartingAs(ServiceInstance described) {
+    return restarting && described.drainingUntil().equals(instance.drainingUntil());
+  }
+
+  /** Returns the instance to store, without the state that must end with this process. */
+  ServiceInstance storedInstance() {
+    return restarting ? instance.toBuilder().notDraining().build() : instance;
+  }
+
+  // Checks that run here.
+
+  /**
+   * Returns a copy with this description and these checks. A check that replaces another inherits
+   * its result.
+   *
+   * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
+   *     check
+   */
+  LocalService with(ServiceInstance described, List<HealthCheck> wanted) {
+    requireValid(key, wanted);
+    Set<String> running = new HashSet<>();
+    checks.forEach(check -> running.add(check.id()));
+    wanted.forEach(check -> running.add(check.id()));
+    List<CheckReport> results = new ArrayList<>();
+    for (CheckReport given : described.checks()) {
+      boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
+      if (!ofNode && !running.contains(given.id())) {
+        results.add(given); // of a check that runs elsewhere
+      }
+    }
+    wanted.forEach(check -> results.add(result(check)));
+    return new LocalService(
+        key,
+        origin,
+        described.toBuilder().checks(results).build(),
+        wanted,
+        token,
+        restored,
+        restarting);
+  }
+
+  /** Verifies the number, the ids and the sizes of the checks. */
+  static void requireValid(String key, List<HealthCheck> wanted) {
+    boolean ofNode = key.equals(NODE);
+    int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
+    if (wanted.size() > max) {
+      throw new IllegalArgumentException(
+          "%s has %s checks, at most %s are allowed"
+              .formatted(ofNode ? "the node" : "a service", wanted.size(), max));
+    }
+    Set<String> ids = new HashSet<>();
+    for (HealthCheck check : wanted) {
+      if (!ids.add(check.id())) {
+        throw new IllegalArgumentException(
+            "two checks of a service have the id \"" + check.id() + "\"");
+      }
+      int chars = chars(check.definition().orElse(Map.of()));
+      if (chars > DEFINITION_CHARS_MAX) {
+        throw new IllegalArgumentException(
+            "the definition of check \"%s\" has %s characters, at most %s are allowed"
+                .formatted(check.id(), chars, DEFINITION_CHARS_MAX));
+      }
+    }
+  }
+
+  static int chars(Map<String, String> definition) {
+    return definition.entrySet().stream()
+        .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
+        .sum();
+  }
+
+  /** Returns the result of a local check, or of its replacement. */
+  CheckReport result(HealthCheck check) {
+    boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
+    return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
+  }
+
+  /** Returns a copy with the latest results of its checks. */
+  LocalService withResultsOf(LocalService latest) {
+    ServiceInstance current = instance;
+    for (HealthCheck check : checks) {
+      if (latest.checks.stream().anyMatch(known -> known.id().equals(check.id()))) {
+        current = current.toBuilder().putCheck(latest.result(check)).build();
+      }
+    }
+    return new LocalService(key, origin, current, checks, token, restored, restarting);
+  }
+
+  LocalService withResult(CheckReport result) {
+    return new LocalService(
+        key,
+        origin,
+        instance.toBuilder().putCheck(result).build(),
+        checks,
+        token,
+        restored,
+        restarting);
+  }
+
+  // Maintenance.
+
+  /** Returns a copy in maintenance mode, represented by a critical check as in Consul. */
+  LocalService inMaintenance(String reason) {
+    String what = isNode() ? "Node" : "Service";
+    String noReason =
+        "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message."
+            .formatted(what.toLowerCase(Locale.ROOT));
+    return withResult(
+        CheckReport.builder(
+                isNode() ? "_node_maintenance" : "_service_maintenance:" + key,
+                HealthStatus.CRITICAL)
+            .name(what + " Maintenance Mode")
+            .type(MAINTENANCE)
+            .notes(reason.isEmpty() ? noReason : reason)
+            .build());
+  }
+
+  LocalService withoutMaintenance() {
+    List<CheckReport> kept =
+        instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
+    return new LocalService(
+        key,
+        origin,
+        instance.toBuilder().checks(kept).build(),
+        checks,
+        token,
+        restored,
+        restarting);
+  }
+}

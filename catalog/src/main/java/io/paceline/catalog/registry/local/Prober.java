@@ -1,0 +1,41 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.probe.Probe;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs the network probes of a registry. The module {@code probes} implements it. */
+@FunctionalInterface
+public interface Prober extends AutoCloseable {
+  /**
+   * Probes once, without blocking the caller.
+   *
+   * @param timeout after which the caller will cancel the run
+   * @return a failure is a critical result; cancelling it ends the run and closes its socket
+   */
+  CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
+
+  /**
+   * Holds an idle connection to the probe's target, to notice when its process ends (rule S5). If
+   * the server only closes it, another one is opened.
+   *
+   * @param timeout for opening a connection
+   * @return never fails; cancelling it closes the connection
+   */
+  default CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
+    return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
+  }
+
+  /** Why a {@link #watch} has ended. */
+  enum WatchEnd {
+    /** The connection was closed, and the server did not accept another one. */
+    LOST,
+    /** The server does not keep idle connections, or serves no other client meanwhile. */
+    UNSUITABLE
+  }
+
+  /** Ends the prober's threads, if it has any. Idempotent. */
+  @Override
+  default void close() {}
+}

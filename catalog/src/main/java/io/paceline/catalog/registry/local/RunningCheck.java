@@ -1,0 +1,437 @@
+package io.paceline.catalog.registry.local;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.local.CheckTimer.Pending;
+import io.paceline.catalog.registry.probe.CheckSource;
+import io.paceline.catalog.registry.probe.Probe;
+import io.paceline.common.validation.DisplayText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules one check until it is stopped, applies its results, and tracks how long it has been
+ * critical. A result expires: unless another one arrives in time, the check is critical, whatever
+ * kept it from running (rule R7). Confined to the timer's thread; a callback runs on a worker, and
+ * a probe in the prober.
+ */
+final class RunningCheck {
+  /** Called on the timer's thread; must not block. */
+  interface Listener {
+    void onResult(CheckReport result, boolean urgent);
+
+    void onCriticalForTooLong(HealthCheck check);
+
+    /** The stored {@link CheckTimes} would let the result expire too early after a crash. */
+    void onRenewed();
+
+    /** An alias check needs a new result. */
+    void onAliasDue(RunningCheck alias);
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
+  private static final Pending NOTHING = () -> {};
+  private static final String EXPIRED = "TTL expired"; // Consul's text
+
+  /**
+   * How late a result may be. A process that is busy or paused for a moment must not fail a check
+   * with a short interval.
+   */
+  private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
+
+  /**
+   * The times of a check that is not a TTL are stored once in this period, not at each run. Its
+   * stored result is valid for two periods longer, and the first run follows a restart at once.
+   */
+  private static final long STORE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365); // fits in nanoseconds
+
+  /** After a lost connection, runs are at least this far apart until the check passes again. */
+  private static final long RECOVERY_DELAY_MIN_NANOS = MILLISECONDS.toNanos(100);
+
+  private final HealthCheck check;
+  private final CheckSource source;
+  private final CheckTimer timer;
+  private final RandomGenerator random;
+  private final Prober prober;
+  private final Listener listener;
+  private final CheckState state;
+  private final Optional<TargetWatch> watch;
+
+  private Pending nextRun = NOTHING;
+  private Pending timeout = NOTHING;
+  private Pending expiry = NOTHING;
+  private Pending reaper = NOTHING;
+
+  private long expiresAtNanos;
+  private long storedExpiresAtNanos;
+  private long criticalSinceNanos;
+
+  /** The run whose result is awaited; null if there is none. */
+  private @Nullable Future<CheckResult> awaited;
+
+  /** Whether a run is still in progress. A callback may continue after its timeout. */
+  private boolean busy;
+
+  /** Null until an initially failing check has an output, which peers need immediately. */
+  private @Nullable HealthStatus announced;
+
+  /** When the watched connection was lost; empty once the check is no longer critical. */
+  private OptionalLong lostAtNanos = OptionalLong.empty();
+
+  /**
+   * Whether another run is needed, because the connection was lost during a run whose response may
+   * predate the loss.
+   */
+  private boolean runDue;
+
+  private boolean stopped;
+
+  /** Creates a check that is not started yet, with {@code last} as its initial result. */
+  RunningCheck(
+      HealthCheck check,
+      CheckReport last,
+      CheckTimer timer,
+      RandomGenerator random,
+      Prober prober,
+      Listener listener) {
+    this.check = check;
+    this.source = check.definition().map(CheckSource::read).orElseGet(CheckSource.Callback::new);
+    this.timer = timer;
+    this.random = random;
+    this.prober = prober;
+    this.listener = listener;
+    this.state = new CheckState(check, last);
+    this.watch =
+        check.watchConnection() && source instanceof Probe probe
+            ? Optional.of(new TargetWatch(probe, check.timeout(), prober, timer, this::onLost))
+            : Optional.empty();
+    boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
+    this.announced = unexplained ? null : last.status();
+  }
+
+  HealthCheck check() {
+    return check;
+  }
+
+  CheckSource source() {
+    return source;
+  }
+
+  /** Starts the check. A TTL begins now, and any other check runs within its first interval. */
+  void start() {
+    expireIn(validityNanos(check));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime();
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(random.nextLong(check.interval().toNanos()), this::run);
+    }
+    awaitEnd();
+  }
+
+  /** Continues after a restart. A check that is not a TTL runs at once. */
+  void resume(CheckTimes times) {
+    long validity = validityNanos(check);
+    long criticalNanos = MILLISECONDS.toNanos(Math.max(0, times.criticalMillis()));
+    expireIn(Math.min(MILLISECONDS.toNanos(Math.max(0, times.validMillis())), validity));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime() - criticalNanos;
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(0, this::run);
+    }
+    if (state.status() == HealthStatus.CRITICAL && check.deregisterAfter().isPresent()) {
+      long after = check.deregisterAfter().get().toNanos();
+      // The service may have been repaired meanwhile, which only a run can show.
+      long earliest = check.isTtl() ? 0 : Math.min(after, validity);
+      reaper =
+          timer.schedule(Math.max(earliest, after - criticalNanos), this::onCriticalForTooLong);
+    }
+  }
+
+  void stop() {
+    stopped = true;
+    nextRun.cancel();
+    expiry.cancel();
+    reaper.cancel();
+    watch.ifPresent(TargetWatch::release);
+    abandon();
+  }
+
+  /** Applies the result of a TTL or alias check, to which no thresholds apply. */
+  void report(CheckResult result) {
+    set(result);
+    renew();
+  }
+
+  private void set(CheckResult result) {
+    HealthStatus before = state.status();
+    if (state.set(result)) {
+      changed(before);
+    }
+  }
+
+  // Expiry.
+
+  /**
+   * Returns how long a result counts. Two intervals cover the jitter, and a run that was skipped.
+   */
+  private static long validityNanos(HealthCheck check) {
+    Duration validity =
+        check.isTtl()
+            ? check.interval()
+            : check.interval().multipliedBy(2).plus(check.timeout()).plus(LATENESS_MAX);
+    return (validity.compareTo(VALIDITY_MAX) < 0 ? validity : VALIDITY_MAX).toNanos();
+  }
+
+  private void renew() {
+    long validity = validityNanos(check);
+    expireIn(validity);
+    long lagMax = check.isTtl() ? validity / 10 : STORE_PERIOD_NANOS;
+    if (state.status() != HealthStatus.CRITICAL && expiresAtNanos - storedExpiresAtNanos > lagMax) {
+      listener.onRenewed();
+    }
+  }
+
+  private void expireIn(long nanos) {
+    expiry.cancel();
+    expiresAtNanos = timer.nanoTime() + nanos;
+    expiry = timer.schedule(nanos, this::onExpired);
+  }
+
+  private void onExpired() {
+    String last = state.record().output();
+    boolean critical = state.status() == HealthStatus.CRITICAL;
+    if (check.isTtl()) {
+      if (!critical || !last.startsWith(EXPIRED)) {
+        set(CheckResult.critical(ttlExpired(last)));
+      }
+    } else if (!critical) {
+      set(CheckResult.critical("the check could not run in time"));
+    }
+  }
+
+  /** Returns the output of a TTL check that has expired. */
+  static String ttlExpired(String lastOutput) {
+    return lastOutput.isEmpty()
+        ? EXPIRED
+        : EXPIRED + " (last output before timeout follows): " + lastOutput;
+  }
+
+  /** Returns the times for a write that begins now. */
+  CheckTimes timesToStore(long epochMillis) {
+    long now = timer.nanoTime();
+    storedExpiresAtNanos = expiresAtNanos;
+    return times(check, epochMillis, expiresAtNanos - now, now - criticalSinceNanos);
+  }
+
+  /** Returns the times of a check that starts after the write. */
+  static CheckTimes initialTimes(HealthCheck check, long epochMillis) {
+    return times(check, epochMillis, validityNanos(check), 0);
+  }
+
+  private static CheckTimes times(
+      HealthCheck check, long epochMillis, long validNanos, long criticalNanos) {
+    long allowance = check.isTtl() ? 0 : 2 * STORE_PERIOD_NANOS;
+    return new CheckTimes(
+        epochMillis,
+        NANOSECONDS.toMillis(validNanos + allowance),
+        NANOSECONDS.toMillis(criticalNanos));
+  }
+
+  // Probes and callbacks.
+
+  private void run() {
+    nextRun = timer.schedule(delayNanos(), this::run); // first, so that no failure ends the check
+    if (busy) {
+      if (awaited == null) { // else it is still within a timeout that exceeds the interval
+        onResult(CheckResult.critical("the previous run has not ended yet"));
+      }
+    } else if (source instanceof Probe probe) {
+      startProbe(probe);
+    } else if (source instanceof CheckSource.Alias) {
+      listener.onAliasDue(this);
+    } else {
+      startCallback();
+    }
+  }
+
+  /**
+   * Handles the loss of the watched connection, which means that the target's process has probably
+   * ended.
+   */
+  private void onLost() {
+    lostAtNanos = OptionalLong.of(timer.nanoTime());
+    if (busy) {
+      runDue = true;
+    } else {
+      runIn(0);
+    }
+  }
+
+  private void runIn(long nanos) {
+    nextRun.cancel();
+    nextRun = timer.schedule(nanos, this::run);
+  }
+
+  /**
+   * Returns the delay until the next run. A process that has ended is probably restarting. It must
+   * not stay critical for a whole interval, during which a deployment may stop the next one. So the
+   * delay adds at most an eighth to its downtime.
+   */
+  private long delayNanos() {
+    if (lostAtNanos.isEmpty()) {
+      return jittered();
+    }
+    long down = timer.nanoTime() - lostAtNanos.getAsLong();
+    return Math.min(jittered(), Math.max(RECOVERY_DELAY_MIN_NANOS, down / 8));
+  }
+
+  private long jittered() {
+    long interval = check.interval().toNanos();
+    long reach = interval / 100 * check.jitterPercent();
+    return interval - reach + random.nextLong(2 * reach + 1);
+  }
+
+  private void startProbe(Probe probe) {
+    CompletableFuture<CheckResult> run = prober.run(probe, check.timeout());
+    await(run);
+    run.whenComplete((result, failure) -> timer.execute(() -> onCameBack(run)));
+  }
+
+  private void startCallback() {
+    FutureTask<CheckResult> run = new FutureTask<>(check.callback().orElseThrow());
+    timer.block(
+        () -> {
+          run.run();
+          timer.execute(() -> onCameBack(run));
+        });
+    await(run);
+  }
+
+  private void await(Future<CheckResult> run) {
+    awaited = run;
+    busy = true;
+    timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
+  }
+
+  /** Returns the result of a run that has ended. Any failure is critical. */
+  private CheckResult resultOf(Future<CheckResult> run) {
+    try {
+      return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
+    } catch (ExecutionException | InterruptedException e) {
+      if (e.getCause() instanceof Error error) { // its message alone does not locate it
+        LOG.error("{} threw an error; marking the check as critical", check, error);
+      }
+      return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));
+    }
+  }
+
+  /** Returns the exception's message, or its class name if it has none. */
+  private static String reason(Throwable e) {
+    String message = e.getMessage();
+    return message == null ? e.getClass().getSimpleName() : message;
+  }
+
+  private void onCameBack(Future<CheckResult> run) {
+    busy = false;
+    if (isAwaited(run)) {
+      awaited = null;
+      timeout.cancel();
+      boolean unreachable =
+          run instanceof CompletableFuture<?> probe && probe.isCompletedExceptionally();
+      if (unreachable && lostAtNanos.isPresent()) {
+        set(resultOf(run)); // thresholds tolerate a brief failure, but this process is gone
+      }
+      onResult(resultOf(run));
+    }
+    if (runDue && !stopped) {
+      runDue = false;
+      runIn(0);
+    }
+  }
+
+  private void onTimeout(Future<CheckResult> run) {
+    if (isAwaited(run)) {
+      abandon();
+      onResult(CheckResult.critical("no response within " + DisplayText.of(check.timeout())));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each run has its own future
+  private boolean isAwaited(Future<CheckResult> run) {
+    return run == awaited;
+  }
+
+  private void abandon() {
+    Future<CheckResult> run = awaited;
+    awaited = null;
+    timeout.cancel();
+    if (run != null) {
+      run.cancel(/* mayInterruptIfRunning= */ true);
+    }
+  }
+
+  private void onResult(CheckResult result) {
+    if (!stopped) {
+      HealthStatus before = state.status();
+      if (state.on(result)) {
+        changed(before);
+      }
+      renew();
+      watch.ifPresent(
+          result.status() == HealthStatus.CRITICAL
+              ? TargetWatch::release
+              : TargetWatch::onResponded);
+      if (lostAtNanos.isPresent() && !runDue && state.status() != HealthStatus.CRITICAL) {
+        lostAtNanos = OptionalLong.empty();
+        runIn(jittered());
+      }
+    }
+  }
+
+  // Deregistration.
+
+  private void changed(HealthStatus before) {
+    if (before != HealthStatus.CRITICAL) {
+      criticalSinceNanos = timer.nanoTime();
+    }
+    awaitEnd();
+    listener.onResult(state.record(), state.status() != announced);
+    announced = state.status();
+  }
+
+  /** Runs the deregistration timer while the check is critical. The timer restarts after firing. */
+  private void awaitEnd() {
+    if (state.status() != HealthStatus.CRITICAL) {
+      reaper.cancel();
+      reaper = NOTHING;
+    } else if (reaper.equals(NOTHING)) {
+      check
+          .deregisterAfter()
+          .ifPresent(after -> reaper = timer.schedule(after.toNanos(), this::onCriticalForTooLong));
+    }
+  }
+
+  private void onCriticalForTooLong() {
+    reaper = NOTHING;
+    awaitEnd();
+    listener.onCriticalForTooLong(check);
+  }
+}

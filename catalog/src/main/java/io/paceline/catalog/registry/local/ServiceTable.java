@@ -1,0 +1,64 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.common.collect.SortedTree;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services of a registry by key, in the order of their first registration. Immutable; a change
+ * takes logarithmic time, because each result of a check is one.
+ */
+final class ServiceTable {
+  static final ServiceTable EMPTY = new ServiceTable(SortedTree.empty(), SortedTree.empty(), 0);
+
+  private final SortedTree<String, Long> positions;
+  private final SortedTree<Long, LocalService> byPosition;
+  private final long nextPosition;
+
+  private ServiceTable(
+      SortedTree<String, Long> positions,
+      SortedTree<Long, LocalService> byPosition,
+      long nextPosition) {
+    this.positions = positions;
+    this.byPosition = byPosition;
+    this.nextPosition = nextPosition;
+  }
+
+  @Nullable LocalService get(String key) {
+    Long position = positions.get(key);
+    return position == null ? null : byPosition.get(position);
+  }
+
+  List<LocalService> all() {
+    return byPosition.values();
+  }
+
+  /** Applies changes; an empty value removes the service. */
+  ServiceTable with(Map<String, Optional<LocalService>> changes) {
+    ServiceTable table = this;
+    for (Map.Entry<String, Optional<LocalService>> change : changes.entrySet()) {
+      Optional<LocalService> now = change.getValue();
+      table = now.isPresent() ? table.with(now.get()) : table.without(change.getKey());
+    }
+    return table;
+  }
+
+  ServiceTable with(LocalService service) {
+    Long position = positions.get(service.key());
+    return position == null
+        ? new ServiceTable(
+            positions.with(service.key(), nextPosition),
+            byPosition.with(nextPosition, service),
+            nextPosition + 1)
+        : new ServiceTable(positions, byPosition.with(position, service), nextPosition);
+  }
+
+  private ServiceTable without(String key) {
+    Long position = positions.get(key);
+    return position == null
+        ? this
+        : new ServiceTable(positions.without(key), byPosition.without(position), nextPosition);
+  }
+}

@@ -1,0 +1,70 @@
+package io.paceline.catalog.registry.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.snapshot.Origin;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A service as the data directory keeps it.
+ *
+ * @param times by the id of a check; a result without them is not trusted after a restart
+ */
+public record StoredService(
+    String key,
+    Origin origin,
+    ServiceInstance instance,
+    List<HealthCheck> checks,
+    Map<String, CheckTimes> times,
+    Optional<ServiceToken> token)
+    implements RegisteredService {
+  private static final String NOT_CHECKED = "not checked since the restart";
+  private static final Set<String> LOCAL_TYPES =
+      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback");
+
+  /** Copies the checks and their times. */
+  public StoredService {
+    checks = List.copyOf(checks);
+    times = Map.copyOf(times);
+  }
+
+  /**
+   * Returns the service after the downtime. A result is critical if it has expired meanwhile, or if
+   * its check could not be stored. Results of checks that run elsewhere stay.
+   */
+  StoredService at(long nowMillis) {
+    ServiceInstance.Builder now = instance.toBuilder();
+    Map<String, CheckTimes> later = new HashMap<>();
+    for (CheckReport result : instance.checks()) {
+      Optional<HealthCheck> check =
+          checks.stream().filter(each -> each.id().equals(result.id())).findFirst();
+      if (check.isPresent()) {
+        CheckTimes aged =
+            times.getOrDefault(result.id(), new CheckTimes(nowMillis, 0, 0)).at(nowMillis);
+        if (aged.validMillis() <= 0 && result.status() != HealthStatus.CRITICAL) {
+          // A missing report is a failure. A probe that did not run has not failed.
+          boolean ttl = check.get().isTtl();
+          now.putCheck(
+              critical(result, ttl ? RunningCheck.ttlExpired(result.output()) : NOT_CHECKED));
+          aged = new CheckTimes(nowMillis, 0, ttl ? -aged.validMillis() : 0);
+        }
+        later.put(result.id(), aged);
+      } else if (LOCAL_TYPES.contains(result.type()) && instance.externalNode().isEmpty()) {
+        now.putCheck(critical(result, NOT_CHECKED));
+      }
+    }
+    return new StoredService(key, origin, now.build(), checks, later, token);
+  }
+
+  private static CheckReport critical(CheckReport result, String output) {
+    return result.toBuilder().status(HealthStatus.CRITICAL).output(output).build();
+  }
+}

@@ -1,0 +1,93 @@
+package io.paceline.catalog.registry.probe;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.common.collect.OrderedMap;
+import io.paceline.common.validation.DisplayText;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * The request of an HTTP check (RFC 9112). Error messages quote neither URLs nor header values,
+ * which may hold secrets.
+ */
+public record HttpCheckRequest(String method, URI uri, Map<String, String> headers, String body) {
+  private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+  /** Checks that nothing can add lines to the request. */
+  public HttpCheckRequest {
+    requireToken("method", method);
+    HostAndPort unused = targetOf(uri);
+    headers = OrderedMap.copyOf(headers);
+    headers.forEach(HttpCheckRequest::requireHeader);
+  }
+
+  private static void requireHeader(String name, String value) {
+    requireToken("header name", name);
+    if (value.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("header " + name + " must not contain control characters");
+    }
+  }
+
+  private static void requireToken(String what, String text) {
+    if (!TOKEN.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "invalid HTTP " + what + " \"" + DisplayText.excerpt(text) + "\"");
+    }
+  }
+
+  /** Returns the URL in ASCII. */
+  public static URI parse(String url) {
+    try {
+      return new URI(new URI(url).toASCIIString());
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          "invalid URL: " + e.getReason() + " at index " + e.getIndex());
+    }
+  }
+
+  /** Returns the server to connect to. */
+  public HostAndPort target() {
+    return targetOf(uri);
+  }
+
+  private static HostAndPort targetOf(URI uri) {
+    boolean https = "https".equalsIgnoreCase(uri.getScheme());
+    if (uri.getRawAuthority() == null || !(https || "http".equalsIgnoreCase(uri.getScheme()))) {
+      throw new IllegalArgumentException("not an absolute http or https URL");
+    }
+    try {
+      return HostAndPort.parse(hostHeader(uri), https ? 443 : 80);
+    } catch (IllegalArgumentException e) {
+      // With an unescaped slash in a password, the quoted host and port are the credentials.
+      throw uri.toString().contains("@")
+          ? new IllegalArgumentException(
+              "invalid URL: invalid host or port, or credentials that are not percent-encoded")
+          : e;
+    }
+  }
+
+  /** Returns the URL's host and port as they are written. */
+  public String hostHeader() {
+    return hostHeader(uri);
+  }
+
+  /**
+   * Returns a URL's host and port. It avoids {@link URI#getHost}, which rejects the underscores
+   * that container names may have.
+   */
+  private static String hostHeader(URI uri) {
+    return uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1);
+  }
+
+  /** Returns whether the scheme is {@code https}. */
+  public boolean isHttps() {
+    return uri.getScheme().equalsIgnoreCase("https");
+  }
+
+  @Override
+  public String toString() {
+    return "HTTP " + method + " " + uri.getScheme() + "://" + hostHeader(uri) + uri.getRawPath();
+  }
+}

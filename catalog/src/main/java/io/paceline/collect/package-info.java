@@ -1,7 +1,0 @@
-/**
- * Persistent collections: a change makes a new version that shares most of the old one. Not API.
- */
-@NullMarked
-package io.paceline.collect;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The threads that the libraries own, and the tasks that run on them. Not API. */
-@NullMarked
-package io.paceline.concurrent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Limits how much of the heap remote parties can fill. Not API. */
-@NullMarked
-package io.paceline.memory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Limits how often something may happen. Not API. */
-@NullMarked
-package io.paceline.ratelimit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Checks callers' arguments, and makes text from peers safe to display. Not API. */
-@NullMarked
-package io.paceline.validation;
-
-import org.jspecify.annotations.NullMarked;

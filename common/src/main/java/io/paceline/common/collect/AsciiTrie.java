@@ -1,0 +1,180 @@
+package io.paceline.common.collect;
+
+import io.paceline.common.validation.Names;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A persistent map from names to values: a change makes a new map that shares all but a few small
+ * arrays with the old one. Names are compared without regard to ASCII letter case. Immutable, so
+ * thread-safe.
+ *
+ * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
+ * says which of them exist, and only those take space. At 10,000 names a lookup passes three levels
+ * and a change copies three arrays of at most 32 references. Removal does not shrink a branch that
+ * has become sparse: it is removed with its last name. A {@link SortedTree} beside it keeps the
+ * order.
+ *
+ * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
+ */
+public final class AsciiTrie<V> {
+  private static final int BITS = 5;
+  private static final AsciiTrie<?> EMPTY =
+      new AsciiTrie<>(null, SortedTree.<String, Object>empty());
+
+  /** A branch or a leaf. */
+  private sealed interface Slot<V> permits Branch, Leaf {}
+
+  /** The occupied slots out of 32, in the order of their bits in the bitmap. */
+  private static final class Branch<V> implements Slot<V> {
+    final int bitmap;
+    final Slot<V>[] slots;
+
+    Branch(int bitmap, Slot<V>[] slots) {
+      this.bitmap = bitmap;
+      this.slots = slots;
+    }
+
+    @Nullable Slot<V> at(int bit) {
+      return (bitmap & bit) == 0 ? null : slots[index(bitmap, bit)];
+    }
+  }
+
+  /** One name; names with the same full hash form a linked list. */
+  private record Leaf<V>(int hash, String key, V value, @Nullable Leaf<V> next)
+      implements Slot<V> {}
+
+  private final @Nullable Slot<V> root;
+  private final SortedTree<String, V> sorted;
+  private final List<V> values;
+
+  private AsciiTrie(@Nullable Slot<V> root, SortedTree<String, V> sorted) {
+    this.root = root;
+    this.sorted = sorted;
+    this.values = sorted.values();
+  }
+
+  @SuppressWarnings("unchecked") // it holds no value of any type
+  public static <V> AsciiTrie<V> empty() {
+    return (AsciiTrie<V>) EMPTY;
+  }
+
+  /** Returns the values, ordered by their names in {@link Names#ORDER}. */
+  public List<V> values() {
+    return values;
+  }
+
+  /** Returns the value of a name, without allocation. */
+  public @Nullable V get(String key) {
+    int hash = hash(key);
+    Slot<V> slot = root;
+    for (int shift = 0; slot instanceof Branch<V> branch; shift += BITS) {
+      slot = branch.at(bit(hash, shift));
+    }
+    Leaf<V> found = find((Leaf<V>) slot, hash, key);
+    return found == null ? null : found.value;
+  }
+
+  /** Returns this map with a name set to a value, which may replace another one. */
+  public AsciiTrie<V> with(String key, V value) {
+    Leaf<V> leaf = new Leaf<>(hash(key), key, value, null);
+    return new AsciiTrie<>(
+        root == null ? leaf : put(root, leaf, 0), sorted.with(Names.lowerCase(key), value));
+  }
+
+  /** Returns this map without a name; this same map if it does not have it. */
+  public AsciiTrie<V> without(String key) {
+    if (root == null || get(key) == null) {
+      return this;
+    }
+    return new AsciiTrie<>(remove(root, hash(key), key, 0), sorted.without(Names.lowerCase(key)));
+  }
+
+  private static <V> Slot<V> put(Slot<V> slot, Leaf<V> leaf, int shift) {
+    if (slot instanceof Branch<V> branch) {
+      int bit = bit(leaf.hash, shift);
+      int index = index(branch.bitmap, bit);
+      if ((branch.bitmap & bit) == 0) {
+        return new Branch<>(branch.bitmap | bit, inserted(branch.slots, index, leaf));
+      }
+      Slot<V> below = put(branch.slots[index], leaf, shift + BITS);
+      return new Branch<>(branch.bitmap, replaced(branch.slots, index, below));
+    }
+    Leaf<V> old = (Leaf<V>) slot;
+    if (old.hash == leaf.hash) {
+      Leaf<V> others = unchained(old, leaf.key);
+      return new Leaf<>(leaf.hash, leaf.key, leaf.value, others);
+    }
+    return put(new Branch<>(bit(old.hash, shift), only(old)), leaf, shift);
+  }
+
+  private static <V> @Nullable Slot<V> remove(Slot<V> slot, int hash, String key, int shift) {
+    if (slot instanceof Leaf<V> leaf) {
+      return unchained(leaf, key);
+    }
+    Branch<V> branch = (Branch<V>) slot;
+    int bit = bit(hash, shift);
+    int index = index(branch.bitmap, bit);
+    Slot<V> below = remove(branch.slots[index], hash, key, shift + BITS);
+    if (below != null) {
+      return new Branch<>(branch.bitmap, replaced(branch.slots, index, below));
+    }
+    return branch.slots.length == 1
+        ? null
+        : new Branch<>(branch.bitmap & ~bit, removed(branch.slots, index));
+  }
+
+  private static <V> @Nullable Leaf<V> find(@Nullable Leaf<V> chain, int hash, String key) {
+    for (Leaf<V> leaf = chain; leaf != null; leaf = leaf.next) {
+      if (leaf.hash == hash && Names.equal(leaf.key, key)) {
+        return leaf;
+      }
+    }
+    return null;
+  }
+
+  private static <V> @Nullable Leaf<V> unchained(Leaf<V> chain, String key) {
+    Leaf<V> rest = chain.next == null ? null : unchained(chain.next, key);
+    return Names.equal(chain.key, key)
+        ? rest
+        : new Leaf<>(chain.hash, chain.key, chain.value, rest);
+  }
+
+  private static int bit(int hash, int shift) {
+    return 1 << (hash >>> shift);
+  }
+
+  private static int index(int bitmap, int bit) {
+    return Integer.bitCount(bitmap & (bit - 1));
+  }
+
+  @SuppressWarnings("unchecked") // Java has no arrays of generic types
+  private static <V> Slot<V>[] only(Slot<V> slot) {
+    return (Slot<V>[]) new Slot<?>[] {slot};
+  }
+
+  private static <V> Slot<V>[] replaced(Slot<V>[] slots, int index, Slot<V> slot) {
+    Slot<V>[] copy = slots.clone();
+    copy[index] = slot;
+    return copy;
+  }
+
+  private static <V> Slot<V>[] inserted(Slot<V>[] slots, int index, Slot<V> slot) {
+    Slot<V>[] copy = Arrays.copyOf(slots, slots.length + 1);
+    System.arraycopy(slots, index, copy, index + 1, slots.length - index);
+    copy[index] = slot;
+    return copy;
+  }
+
+  private static <V> Slot<V>[] removed(Slot<V>[] slots, int index) {
+    Slot<V>[] copy = Arrays.copyOf(slots, slots.length - 1);
+    System.arraycopy(slots, index + 1, copy, index, copy.length - index);
+    return copy;
+  }
+
+  private static int hash(String key) {
+    int hash = Names.hash(key);
+    return hash * 0x9e3779b1 ^ (hash >>> 15); // names often differ in a trailing digit only
+  }
+}

@@ -1,0 +1,53 @@
+package io.paceline.common.collect;
+
+import java.util.List;
+
+/** A sorted multiset whose changes take O(log n). Immutable. */
+public final class Multiset<E extends Comparable<E>> {
+  private record Counted<E>(E element, int count) {}
+
+  private final SortedTree<E, Counted<E>> counts;
+  private final int size;
+
+  private Multiset(SortedTree<E, Counted<E>> counts, int size) {
+    this.counts = counts;
+    this.size = size;
+  }
+
+  /** Returns a multiset without elements. */
+  public static <E extends Comparable<E>> Multiset<E> empty() {
+    return new Multiset<E>(SortedTree.empty(), 0);
+  }
+
+  /**
+   * Returns this multiset with more occurrences of an element, or fewer if the number is negative.
+   */
+  public Multiset<E> plus(E element, int occurrences) {
+    int before = count(element);
+    int count = Math.max(0, before + occurrences);
+    return new Multiset<>(
+        count > 0 ? counts.with(element, new Counted<>(element, count)) : counts.without(element),
+        size + count - before);
+  }
+
+  /** Returns how often an element occurs. */
+  public int count(E element) {
+    Counted<E> known = counts.get(element);
+    return known == null ? 0 : known.count();
+  }
+
+  /** Returns the occurrences of all elements together. */
+  public int size() {
+    return size;
+  }
+
+  /** Returns whether an element occurs at least once. */
+  public boolean contains(E element) {
+    return counts.get(element) != null;
+  }
+
+  /** Returns the distinct elements in ascending order: a view, made in constant time. */
+  public List<E> elements() {
+    return counts.values(Counted::element);
+  }
+}

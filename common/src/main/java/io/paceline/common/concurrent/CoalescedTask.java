@@ -1,0 +1,122 @@
+package io.paceline.common.concurrent;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The task that feeds one listener. It runs on the listener's executor after every wake-up, but
+ * never concurrently: wake-ups that come while it waits or runs are coalesced into one more run. So
+ * a slow executor costs one queued task.
+ *
+ * <p>If the executor rejects the task or throws, the next wake-up submits it again. Thread-safe.
+ */
+public final class CoalescedTask {
+  private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
+
+  /** A listener may block, and must not hold up the callers of {@link #flush} for long. */
+  private static final Duration FLUSH_MAX = Duration.ofMillis(500);
+
+  private final String listener;
+  private final Runnable task;
+  private final Executor executor;
+
+  /** The number of pending wake-ups. The thread that raises it from 0 submits the task. */
+  private final AtomicInteger wakeUps = new AtomicInteger();
+
+  /** Completed by the next run that begins. Shared, so that a blocked task costs one future. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
+      new AtomicReference<>();
+
+  private volatile boolean rejected;
+  private volatile boolean closed;
+
+  /**
+   * Creates a task that waits for its first wake-up. It runs with the caller's context class
+   * loader.
+   *
+   * @param listener its name in the log, such as "a membership listener"
+   * @param task calls the listener through {@link #call}
+   */
+  public CoalescedTask(String listener, Runnable task, Executor executor) {
+    this.listener = listener;
+    ContextLoader subscriber = ContextLoader.capture();
+    this.task = LoggedTask.of(() -> subscriber.run(task));
+    this.executor = Objects.requireNonNull(executor, "executor");
+  }
+
+  /** Makes the task run once more. */
+  public void wake() {
+    if (wakeUps.getAndIncrement() == 0) {
+      submit();
+    }
+  }
+
+  /**
+   * Completes when the task has answered all earlier wake-ups, or after half a second. A task that
+   * has missed that limit is not waited for again until it runs. Chained code must not block.
+   */
+  public CompletableFuture<Void> flush() {
+    if (wakeUps.get() == 0) {
+      return Futures.DONE;
+    }
+    CompletableFuture<Void> mine = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = flushed.compareAndExchange(null, mine);
+    if (earlier != null) {
+      return earlier;
+    }
+    wake(); // the present run may have begun before the last change
+    return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
+  }
+
+  /** Calls the listener from within the task, unless closed. What the listener throws is logged. */
+  public void call(Runnable callback) {
+    if (closed) {
+      return;
+    }
+    try {
+      callback.run();
+    } catch (Throwable e) { // even an Error must not silence later events
+      LOG.error("{} failed; it keeps receiving events", listener, e);
+    }
+  }
+
+  /** Closes the task, so that no further {@link #call} reaches the listener. */
+  public void close() {
+    closed = true;
+  }
+
+  private void submit() {
+    try {
+      executor.execute(this::run);
+    } catch (RuntimeException e) { // not every executor rejects with the standard exception
+      if (!rejected && !closed) {
+        LOG.warn(
+            "executor of {} rejected a task; retrying at the next event: {}",
+            listener,
+            e.toString());
+      }
+      rejected = true;
+      wakeUps.set(0);
+    }
+  }
+
+  private void run() {
+    rejected = false;
+    int answered = wakeUps.get();
+    CompletableFuture<Void> awaited = flushed.getAndSet(null);
+    task.run();
+    if (awaited != null) {
+      awaited.complete(null);
+    }
+    if (wakeUps.addAndGet(-answered) > 0) {
+      submit(); // rather than a loop: other tasks may wait for this executor
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.paceline.common.concurrent;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context class loader of a subscriber. Its listener runs on a thread that all applications of
+ * a container may share, but must find the subscriber's classes and resources. Immutable.
+ */
+public final class ContextLoader {
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+  private ContextLoader() {}
+
+  /** Captures the context class loader of the calling thread. */
+  public static ContextLoader capture() {
+    return new ContextLoader();
+  }
+
+  /** Runs a task with this loader, and then restores the thread's own. */
+  public void run(Runnable task) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    if (before == loader) { // some threads of the common pool forbid a change
+      task.run();
+      return;
+    }
+    thread.setContextClassLoader(loader);
+    try {
+      task.run();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.paceline.common.concurrent;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/** Operations that {@link CompletableFuture} lacks. */
+public final class Futures {
+  /** Shared, so that a call with nothing to wait for allocates nothing. */
+  public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+  private Futures() {}
+
+  /** Starts an operation. If that throws, even an {@link Error}, the returned future fails. */
+  public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> operation) {
+    return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
+  }
+
+  /**
+   * Ends a chain that has no reader and is not expected to fail. A failure is logged, unless it
+   * only shows that the operation was cancelled or its executor closed.
+   */
+  public static void logFailure(CompletionStage<?> stage) {
+    stage.whenComplete(
+        (result, failure) -> {
+          Throwable cause = failure == null ? null : unwrap(failure);
+          if (cause != null
+              && !(cause instanceof CancellationException)
+              && !(cause instanceof RejectedExecutionException)) {
+            LoggedTask.log(Thread.currentThread(), cause);
+          }
+        });
+  }
+
+  /**
+   * Returns the failure without the {@link CompletionException} that a dependent stage wraps it in.
+   */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+  }
+}

@@ -1,0 +1,130 @@
+package io.paceline.common.concurrent;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The daemon threads of one owner. A terminated executor may still have an exiting thread; this
+ * class waits until it has exited. What a thread throws is logged.
+ */
+public final class OwnedThreads implements ThreadFactory {
+  private static final Set<Thread> ALL =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  private final ThreadFactory factory;
+  private final List<Thread> threads = new ArrayList<>(); // guarded by this
+
+  /** Creates a factory for plain threads that all have this name. */
+  public OwnedThreads(String name) {
+    this(work -> new Thread(work, name));
+  }
+
+  /** Creates an owner for the threads of the given factory, which chooses their type and name. */
+  public OwnedThreads(ThreadFactory factory) {
+    this.factory = factory;
+  }
+
+  /** Creates a single daemon thread, not yet started. */
+  public static Thread daemon(String name, Runnable work) {
+    return new OwnedThreads(name).newThread(work);
+  }
+
+  /** Starts a server. */
+  @FunctionalInterface
+  public interface Starter<T> {
+    T start() throws IOException;
+  }
+
+  /**
+   * Runs a start on a thread of its own, waits for it, and throws what it throws. Netty leaves
+   * thread-locals on the thread that builds a channel; on the caller's thread, they would keep the
+   * application's class loader.
+   */
+  public static <T> T startAside(Starter<T> starter) throws IOException {
+    CompletableFuture<T> started = new CompletableFuture<>();
+    Runnable start =
+        () -> {
+          try {
+            started.complete(starter.start());
+          } catch (IOException | RuntimeException | Error e) {
+            started.completeExceptionally(e);
+          }
+        };
+    OwnedThreads thread = new OwnedThreads("paceline-start");
+    thread.newThread(start).start();
+    try {
+      return started.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      if (e.getCause() instanceof Error failure) {
+        throw failure;
+      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
+    } finally {
+      thread.join(Duration.ofSeconds(1));
+    }
+  }
+
+  @Override
+  public synchronized Thread newThread(Runnable work) {
+    Thread thread = factory.newThread(work);
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(LoggedTask::log);
+    threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
+    threads.add(thread);
+    ALL.add(thread);
+    return thread;
+  }
+
+  /**
+   * Waits for the end of all threads but the caller's, after their executor was told to stop.
+   *
+   * @param timeout the total timeout
+   */
+  public void join(Duration timeout) {
+    join(snapshot(), timeout);
+  }
+
+  /** As {@link #join(Duration)}, for the threads of all owners. */
+  static void joinAll(Duration timeout) {
+    join(List.of(ALL.toArray(new Thread[0])), timeout);
+  }
+
+  private static void join(List<Thread> threads, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      for (Thread thread : threads) {
+        if (thread != Thread.currentThread()) {
+          TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns whether the thread belongs to any owner. */
+  static boolean isOwned(Thread thread) {
+    return ALL.contains(thread);
+  }
+
+  /** Returns whether the caller runs on one of these threads. */
+  public synchronized boolean ownsCurrentThread() {
+    return threads.contains(Thread.currentThread());
+  }
+
+  private synchronized List<Thread> snapshot() {
+    return List.copyOf(threads);
+  }
+}

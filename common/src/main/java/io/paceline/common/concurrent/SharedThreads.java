@@ -1,0 +1,145 @@
+package io.paceline.common.concurrent;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that complete futures, and that run listeners without an executor of their own. They
+ * are daemon threads, start on demand, and end after a minute without work, or with the last {@link
+ * Lease}.
+ *
+ * <p>A task never waits for a thread, so a blocked listener delays no other listener. Callers must
+ * submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events in
+ * order, and keeps the number of threads proportional to the number of listeners.
+ *
+ * <p>They replace the default executor of {@link CompletableFuture}, which on JDK 17 starts a
+ * thread for each task if there are fewer than three cores. They also replace its timer, whose
+ * thread never ends and keeps the class loader of its first user (ADR 103).
+ */
+public final class SharedThreads {
+  private static final long LEASED_IDLE_MILLIS = 60_000;
+  private static final long UNLEASED_IDLE_MILLIS = 20;
+
+  /** A listener may block, so a close does not wait for its thread indefinitely. */
+  private static final Duration END_MAX = Duration.ofSeconds(1);
+
+  private static final AtomicInteger STARTED = new AtomicInteger();
+  private static final OwnedThreads THREADS = new OwnedThreads(SharedThreads::newThread);
+  private static final ScheduledThreadPoolExecutor TIMER = timer();
+  private static final ThreadPoolExecutor POOL =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          UNLEASED_IDLE_MILLIS,
+          TimeUnit.MILLISECONDS,
+          new SynchronousQueue<>(),
+          THREADS);
+
+  /** Shared by all nodes of the process; never rejects a task. */
+  public static final Executor EXECUTOR = POOL;
+
+  private static int leases; // guarded by the class
+
+  private SharedThreads() {}
+
+  /** Keeps idle threads for reuse, while a node or a client is open. Thread-safe. */
+  public static final class Lease implements AutoCloseable {
+    private final AtomicBoolean open = new AtomicBoolean(true);
+
+    private Lease() {}
+
+    /**
+     * Releases the lease. Releasing the last one waits up to a second for the threads to end.
+     * Idempotent.
+     */
+    @Override
+    public void close() {
+      if (open.getAndSet(false) && addLeases(-1) == 0) {
+        THREADS.join(END_MAX);
+        Unloading.forgetRecords();
+      }
+    }
+  }
+
+  /** Returns a new lease. */
+  public static Lease lease() {
+    addLeases(1);
+    return new Lease();
+  }
+
+  /** If no lease is open, waits for the end of all threads of Paceline, for up to a second. */
+  public static void awaitAllIfUnused() {
+    if (addLeases(0) == 0) {
+      OwnedThreads.joinAll(END_MAX);
+      Unloading.forgetRecords();
+    }
+  }
+
+  private static synchronized int addLeases(int change) {
+    leases += change;
+    long idleMillis = leases == 0 ? UNLEASED_IDLE_MILLIS : LEASED_IDLE_MILLIS;
+    POOL.setKeepAliveTime(idleMillis, TimeUnit.MILLISECONDS); // it also applies to idle threads
+    TIMER.setKeepAliveTime(idleMillis, TimeUnit.MILLISECONDS);
+    return leases;
+  }
+
+  /** As {@link CompletableFuture#completeOnTimeout}. Returns the future. */
+  public static <T> CompletableFuture<T> completeAfter(
+      Duration timeout, CompletableFuture<T> future, @Nullable T value) {
+    return onTimeout(timeout, future, () -> complete(future, value));
+  }
+
+  /** As {@link CompletableFuture#orTimeout}. Returns the future. */
+  public static <T> CompletableFuture<T> failAfter(Duration timeout, CompletableFuture<T> future) {
+    return onTimeout(timeout, future, () -> fail(future, new TimeoutException()));
+  }
+
+  private static <T> CompletableFuture<T> onTimeout(
+      Duration timeout, CompletableFuture<T> future, Runnable action) {
+    if (!future.isDone()) {
+      Future<?> timer =
+          TIMER.schedule(action, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      future.whenComplete((value, failure) -> timer.cancel(false));
+    }
+    return future;
+  }
+
+  private static ScheduledThreadPoolExecutor timer() {
+    ScheduledThreadPoolExecutor timer = new LoggingScheduler(THREADS);
+    timer.setKeepAliveTime(UNLEASED_IDLE_MILLIS, TimeUnit.MILLISECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    timer.setRemoveOnCancelPolicy(true);
+    return timer;
+  }
+
+  /** Completes a future on a shared thread, so that chained code cannot block the caller. */
+  public static <T> void complete(CompletableFuture<T> future, @Nullable T value) {
+    EXECUTOR.execute(() -> future.complete(value));
+  }
+
+  /** Like {@link #complete}, with a failure. */
+  public static void fail(CompletableFuture<?> future, Throwable cause) {
+    EXECUTOR.execute(() -> future.completeExceptionally(cause));
+  }
+
+  /**
+   * Creates a shared thread, which inherits neither thread locals nor a class loader from its
+   * creator.
+   */
+  private static Thread newThread(Runnable task) {
+    String name = "paceline-shared-" + STARTED.incrementAndGet();
+    Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+    thread.setContextClassLoader(SharedThreads.class.getClassLoader());
+    return thread;
+  }
+}

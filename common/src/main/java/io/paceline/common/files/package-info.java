@@ -1,0 +1,5 @@
+/** Replaces small files atomically, and explains why a file cannot be used. Not API. */
+@NullMarked
+package io.paceline.common.files;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,114 @@
+package io.paceline.common.memory;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Divides the heap of one member among the {@linkplain HeapShare shares} (ADR 91). Each share has a
+ * reserve. What it holds beyond that is borrowed from one pool, so the shares together are never
+ * granted more than {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
+ *
+ * <p>The catalog may borrow the whole pool. Any other share may borrow only as much as it leaves
+ * free, so that a cache or a flood of connections does not stop the catalog from changing.
+ */
+public final class HeapBudget {
+  /**
+   * The percentage of the heap that all shares together may use. The rest is for the program
+   * itself, for buffers of a fixed size and for garbage.
+   */
+  static final int TOTAL_PERCENT = 83;
+
+  private final long heapBytes;
+
+  // guarded by this
+  private final long[] usedBytes = new long[HeapShare.values().length];
+  private long unlentBytes;
+
+  /** Guarded by this. Empty accounts are not listed, so a closed server leaves nothing behind. */
+  private final Set<HeapAccount> accounts = new HashSet<>(); // its order never matters
+
+  /** Creates a budget for the maximum heap of this process. */
+  public HeapBudget() {
+    this(Runtime.getRuntime().maxMemory());
+  }
+
+  public HeapBudget(long heapBytes) {
+    this.heapBytes = heapBytes;
+    this.unlentBytes = heapBytes / 100 * TOTAL_PERCENT;
+    for (HeapShare share : HeapShare.values()) {
+      unlentBytes -= share.reservedBytes(heapBytes);
+    }
+  }
+
+  /** Opens an account that may fill its share. */
+  public HeapAccount open(HeapShare share) {
+    return open(share, share.bytes(heapBytes));
+  }
+
+  /**
+   * Opens an account with a limit of its own. If the share does not borrow, that is its only limit,
+   * because a setting or the size of the largest message may require more than the share.
+   */
+  public HeapAccount open(HeapShare share, long bytesMax) {
+    return new HeapAccount(this, share, bytesMax);
+  }
+
+  /** Returns the part of the heap that is not charged to any share. */
+  public synchronized long unchargedBytes() {
+    return heapBytes - Arrays.stream(usedBytes).sum();
+  }
+
+  /**
+   * Returns the state of each share. Call it on the thread of the gossip engine, which owns what
+   * some accounts {@linkplain HeapAccount#utilization measure}.
+   */
+  public List<HeapUsage> usage() {
+    List<HeapAccount> open = accounts();
+    return Arrays.stream(HeapShare.values()).map(share -> usage(share, open)).toList();
+  }
+
+  private static HeapUsage usage(HeapShare share, List<HeapAccount> open) {
+    long bytes = 0;
+    int percent = 0;
+    for (HeapAccount account : open) {
+      if (account.share() == share) {
+        bytes += account.bytes();
+        percent = Math.max(percent, account.utilizationPercent());
+      }
+    }
+    return new HeapUsage(share, bytes, percent);
+  }
+
+  /** Returns how much a share may grow. It is negative if the share should give memory back. */
+  synchronized long room(HeapShare share) {
+    long available = Math.max(0, unlentBytes + borrowedBytes(share));
+    long loan = share == HeapShare.REPLICAS ? available : available / 2;
+    long limit = Math.min(share.bytes(heapBytes), share.reservedBytes(heapBytes) + loan);
+    return limit - usedBytes[share.ordinal()];
+  }
+
+  synchronized void onResized(HeapAccount account, long growth) {
+    if (account.bytes() == 0) {
+      accounts.remove(account);
+    } else {
+      accounts.add(account);
+    }
+    HeapShare share = account.share();
+    unlentBytes += borrowedBytes(share);
+    usedBytes[share.ordinal()] += growth;
+    unlentBytes -= borrowedBytes(share);
+  }
+
+  /** Returns a copy, because a holder's lock must not be taken under this one. */
+  private synchronized List<HeapAccount> accounts() {
+    return List.copyOf(accounts);
+  }
+
+  private long borrowedBytes(HeapShare share) {
+    return share.borrows()
+        ? Math.max(0, usedBytes[share.ordinal()] - share.reservedBytes(heapBytes))
+        : 0;
+  }
+}

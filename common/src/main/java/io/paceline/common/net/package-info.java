@@ -1,0 +1,5 @@
+/** Recognizes the operating system's network errors. Not API. */
+@NullMarked
+package io.paceline.common.net;
+
+import org.jspecify.annotations.NullMarked;

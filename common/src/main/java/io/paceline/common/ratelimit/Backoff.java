@@ -1,0 +1,59 @@
+package io.paceline.common.ratelimit;
+
+import java.time.Duration;
+import java.util.function.LongUnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * Exponential backoff: the delay between retries doubles with each failure, up to a maximum. It
+ * reads no clock, and gets its random numbers from the caller, so an engine can use it. Not
+ * thread-safe.
+ */
+public final class Backoff {
+  private final long firstNanos;
+  private final long longestNanos;
+  private final LongUnaryOperator jitter;
+  private long delayNanos;
+
+  private Backoff(Duration first, Duration longest, LongUnaryOperator jitter) {
+    this.longestNanos = longest.toNanos();
+    this.firstNanos = Math.min(first.toNanos(), longestNanos);
+    this.jitter = jitter;
+    this.delayNanos = firstNanos;
+  }
+
+  /** Returns a backoff whose delays are exactly {@code first}, twice that, and so on. */
+  public static Backoff withoutJitter(Duration first, Duration longest) {
+    return new Backoff(first, longest, LongUnaryOperator.identity());
+  }
+
+  /**
+   * Returns a backoff that waits for a random part of each delay, so that callers that failed
+   * together do not retry together.
+   */
+  public static Backoff withFullJitter(Duration first, Duration longest, RandomGenerator random) {
+    return new Backoff(first, longest, delay -> random.nextLong(delay + 1));
+  }
+
+  /** Returns a backoff that waits for half of each delay, and for a random part of the rest. */
+  public static Backoff withEqualJitter(Duration first, Duration longest, RandomGenerator random) {
+    return new Backoff(first, longest, delay -> random.nextLong(delay / 2, delay));
+  }
+
+  /** Returns the nanoseconds to wait before the next attempt, and doubles the delay. */
+  public long nextNanos() {
+    long nanos = jitter.applyAsLong(delayNanos);
+    delayNanos = Math.min(2 * delayNanos, longestNanos);
+    return nanos;
+  }
+
+  /** Returns whether the delay has stopped growing. */
+  public boolean hasReachedLongest() {
+    return delayNanos == longestNanos;
+  }
+
+  /** Starts again with the first delay. */
+  public void reset() {
+    delayNanos = firstNanos;
+  }
+}

@@ -1,0 +1,63 @@
+package io.paceline.common.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.paceline.common.files.FileProblem;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The content of a PEM file (RFC 7468) at one moment. */
+record PemFile(Path path, String text) {
+  /** Debian's bundle of all public authorities has about 220 KB. */
+  private static final int BYTES_MAX = 1 << 20;
+
+  private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
+
+  static PemFile read(Path path) throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX);
+      if (in.read() >= 0) {
+        throw new IOException("it has more than " + BYTES_MAX + " bytes");
+      }
+      return new PemFile(path, new String(bytes, ISO_8859_1));
+    } catch (IOException e) {
+      throw new IOException("could not read " + path + ": " + FileProblem.describe(path, e), e);
+    }
+  }
+
+  /**
+   * Returns the certificates in their order, at least one. Other blocks, such as a key, are
+   * ignored.
+   */
+  List<X509Certificate> certificates() throws IOException {
+    List<X509Certificate> found = new ArrayList<>();
+    byte[] bytes = text.getBytes(ISO_8859_1);
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      for (int at = text.indexOf(BEGIN); at >= 0; at = text.indexOf(BEGIN, at + 1)) {
+        var block = new ByteArrayInputStream(bytes, at, bytes.length - at);
+        found.add((X509Certificate) factory.generateCertificate(block));
+      }
+    } catch (CertificateException e) {
+      throw new IOException(path + " has an incomplete or invalid certificate", e);
+    }
+    if (found.isEmpty()) {
+      throw new IOException(path + " has no certificate in PEM format");
+    }
+    return found;
+  }
+
+  /** Omits the text, which may be a secret. */
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+}

@@ -1,0 +1,179 @@
+package io.paceline.common.tls;
+
+import io.paceline.common.files.FollowedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS keys and trust from PEM files that may be replaced while the process runs. The factories
+ * throw an {@link IOException} that names an unusable file. Later, unusable files are logged and
+ * the last valid ones stay in use. Open connections are not affected by a change; their owner may
+ * ask for {@link #distrust}.
+ *
+ * <p>Thread-safe. It has no thread: a call reads the files, at most once a second.
+ */
+public final class PemTls {
+  private static final Logger log = LoggerFactory.getLogger(PemTls.class);
+
+  private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
+  private static final String PEER = "the peer's certificate";
+  private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+
+  private final boolean hasCa;
+  private final FollowedFile<LoadedTls> current;
+
+  /** When each warning was logged; guarded by this. */
+  private final Map<String, Instant> warned = new HashMap<>();
+
+  PemTls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key, LongSupplier nanoTime)
+      throws IOException {
+    hasCa = ca != null;
+    current =
+        new FollowedFile<>(
+            "TLS files " + Stream.of(ca, certificate, key).filter(Objects::nonNull).toList(),
+            () -> new PemBundle(read(ca), read(certificate), read(key)),
+            PemBundle::load,
+            nanoTime);
+  }
+
+  /** Presents a certificate, which may be followed by its chain, to any client. */
+  public static PemTls server(Path certificate, Path key) throws IOException {
+    return mutual(null, certificate, key);
+  }
+
+  /** Trusts the authorities in a file, or the JVM's if it is null, and presents no certificate. */
+  public static PemTls client(@Nullable Path ca) throws IOException {
+    return new PemTls(ca, null, null, System::nanoTime);
+  }
+
+  /** Trusts like a {@link #client}, and presents a certificate in either role. */
+  public static PemTls mutual(@Nullable Path ca, Path certificate, Path key) throws IOException {
+    return new PemTls(ca, certificate, key, System::nanoTime);
+  }
+
+  /** Reads a private key with its certificates, once. */
+  public static PrivateKeyEntry readKeyEntry(Path certificate, Path key)
+      throws IOException, GeneralSecurityException {
+    return PemBundle.keyEntry(PemFile.read(certificate), PemFile.read(key));
+  }
+
+  /**
+   * Returns an engine for an accepted connection. With a CA file, the client needs a certificate.
+   */
+  public SSLEngine serverEngine() {
+    SSLEngine engine = engine(false);
+    engine.setNeedClientAuth(hasCa);
+    return engine;
+  }
+
+  /**
+   * Returns an engine for an outgoing connection. It verifies the server's authority, but not its
+   * name.
+   */
+  public SSLEngine clientEngine() {
+    return engine(true);
+  }
+
+  /** Returns a context whose engines and socket factories use the files as of their creation. */
+  public SSLContext context() {
+    return new ForwardingSslContext(() -> current.get().context());
+  }
+
+  /**
+   * Returns when this process's certificate ({@code own}) and the CA ({@code ca}) expire, if there
+   * are such files.
+   */
+  public Map<String, Instant> expiries() {
+    Map<String, Instant> expiries = new LinkedHashMap<>();
+    current.get().dates().forEach((which, dates) -> expiries.put(which, dates.notAfter()));
+    return expiries;
+  }
+
+  /** Names this process's certificate or the CA, if it has expired or is not valid yet. */
+  public Optional<String> invalidDates(Instant now) {
+    return current.get().dates().values().stream()
+        .flatMap(dates -> dates.problem(now).stream())
+        .findFirst();
+  }
+
+  /** Logs each certificate that is invalid or expires soon, once a day. */
+  public synchronized void warnOfExpiry(Instant now) {
+    warned.values().removeIf(logged -> !now.isBefore(logged.plus(WARNING_INTERVAL)));
+    for (CertificateDates dates : current.get().dates().values()) {
+      dates
+          .warning(now)
+          .filter(text -> warned.putIfAbsent(text, now) == null)
+          .ifPresent(text -> log.warn("{}", text));
+    }
+  }
+
+  /**
+   * Returns why a peer with the same CA file would reject this process's certificate for {@link
+   * #mutual} TLS, in either role: its issuer, its key usage, or the lack of this name. Dates are
+   * not checked.
+   */
+  public Optional<String> unfitness(Optional<String> dnsName) {
+    return current.get().unfitness(dnsName, Instant.now());
+  }
+
+  /**
+   * Returns why the peer of a connection is no longer trusted, given the current CA file and time.
+   * The result is empty if the peer is trusted, and during the handshake.
+   */
+  public Optional<String> distrust(SSLEngine connection, Instant now) {
+    List<X509Certificate> chain = peerChain(connection);
+    return chain.isEmpty()
+        ? Optional.empty()
+        : CertificateDates.ofChain(PEER, chain)
+            .problem(now)
+            .or(() -> current.get().rejection(PEER, chain, !connection.getUseClientMode()));
+  }
+
+  /**
+   * Returns whether the peer has presented a certificate with exactly this DNS name, ignoring case.
+   */
+  public static boolean isCertifiedAs(SSLEngine connection, String dnsName) {
+    List<X509Certificate> chain = peerChain(connection);
+    return !chain.isEmpty() && LoadedTls.hasName(chain.get(0), dnsName);
+  }
+
+  private static List<X509Certificate> peerChain(SSLEngine connection) {
+    try {
+      return Stream.of(connection.getSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (SSLPeerUnverifiedException e) {
+      return List.of();
+    }
+  }
+
+  private SSLEngine engine(boolean isClient) {
+    SSLEngine engine = current.get().context().createSSLEngine();
+    engine.setUseClientMode(isClient);
+    engine.setEnabledProtocols(PROTOCOLS);
+    return engine;
+  }
+
+  private static @Nullable PemFile read(@Nullable Path file) throws IOException {
+    return file == null ? null : PemFile.read(file);
+  }
+}

@@ -1,0 +1,150 @@
+package io.paceline.common.validation;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+
+/**
+ * Which names are valid, and which are equal, in every layer from gossip to DNS.
+ *
+ * <p>Names of services and datacenters are equal if they differ only in the case of the letters A
+ * to Z, as in DNS (RFC 4343). Java's own case-insensitive methods fold Unicode: they take U+017F
+ * for "s", so a look-alike name would be a protected service in one map and not in the next.
+ *
+ * <p>The same holds for the names of nodes, which are DNS labels. Instances are identified by their
+ * exact ID. Gossip's messages name a member exactly, as in memberlist, but two Paceline members
+ * cannot have equal names (rule M11).
+ */
+public final class Names {
+  /** The maximum length of a name in UTF-8. */
+  public static final int BYTES_MAX = 255;
+
+  /** The order of names in {@link #lowerCase}; consistent with {@link #equal}. */
+  public static final Comparator<String> ORDER = Names::compare;
+
+  private Names() {}
+
+  /**
+   * Returns whether this can name a service, an instance, a node or a datacenter: 1 to 255 bytes of
+   * UTF-8 without control characters.
+   */
+  public static boolean isValid(String name) {
+    return hasValidLength(name) && hasValidCharacters(name);
+  }
+
+  /**
+   * Returns whether this can name a member: it is valid, and has no invisible characters either.
+   */
+  public static boolean isValidMember(String name) {
+    return hasValidLength(name) && name.codePoints().allMatch(DisplayText::isSafe);
+  }
+
+  /** Returns the name, or throws {@link IllegalArgumentException} unless it {@link #isValid}. */
+  public static String require(String what, String name) {
+    if (!hasValidLength(requireNonNull(name, what))) {
+      throw new IllegalArgumentException(
+          what + " must have 1 to " + BYTES_MAX + " bytes, has " + bytes(name));
+    }
+    if (!hasValidCharacters(name)) {
+      throw new IllegalArgumentException(
+          what + " must not contain control characters or unpaired surrogates");
+    }
+    return name;
+  }
+
+  /** Like {@link #require}, for {@link #isValidMember}. */
+  public static String requireMember(String what, String name) {
+    if (!isValidMember(require(what, name))) {
+      throw new IllegalArgumentException(what + " must not contain invisible characters");
+    }
+    return name;
+  }
+
+  /** Returns whether two names are equal. Does not allocate. */
+  public static boolean equal(String one, String other) {
+    return one.length() == other.length() && compare(one, other, one.length()) == 0;
+  }
+
+  /**
+   * Returns whether a name equals the pattern, or begins with what precedes the pattern's final
+   * star.
+   */
+  public static boolean matches(String pattern, String name) {
+    int prefix = pattern.length() - 1;
+    return pattern.endsWith("*")
+        ? name.length() >= prefix && compare(pattern, name, prefix) == 0
+        : equal(pattern, name);
+  }
+
+  /** Returns a hash code that equal names share. Does not allocate. */
+  public static int hash(String name) {
+    int hash = 0;
+    for (int i = 0; i < name.length(); i++) {
+      hash = 31 * hash + lower(name.charAt(i));
+    }
+    return hash;
+  }
+
+  /**
+   * Returns the canonical spelling of a name, for use as a key. It returns the argument itself if
+   * that is already in lower case.
+   */
+  public static String lowerCase(String name) {
+    char[] lowered = null;
+    for (int i = 0; i < name.length(); i++) {
+      if (lower(name.charAt(i)) != name.charAt(i)) {
+        lowered = lowered == null ? name.toCharArray() : lowered;
+        lowered[i] = lower(lowered[i]);
+      }
+    }
+    return lowered == null ? name : new String(lowered);
+  }
+
+  private static int compare(String one, String other) {
+    int common = compare(one, other, Math.min(one.length(), other.length()));
+    return common != 0 ? common : one.length() - other.length();
+  }
+
+  private static int compare(String one, String other, int length) {
+    for (int i = 0; i < length; i++) {
+      int difference = lower(one.charAt(i)) - lower(other.charAt(i));
+      if (difference != 0) {
+        return difference;
+      }
+    }
+    return 0;
+  }
+
+  private static char lower(char c) {
+    return c >= 'A' && c <= 'Z' ? (char) (c | 0x20) : c;
+  }
+
+  private static boolean hasValidLength(String name) {
+    return !name.isEmpty() && (name.length() <= BYTES_MAX / 3 || bytes(name) <= BYTES_MAX);
+  }
+
+  private static int bytes(String name) {
+    return name.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  /**
+   * Returns whether a name has no control characters and no unpaired surrogates. UTF-8 cannot
+   * encode the latter, so peers would receive a different name.
+   */
+  private static boolean hasValidCharacters(String name) {
+    for (int i = 0; i < name.length(); ) {
+      int c = name.codePointAt(i);
+      if (Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
+        return false;
+      }
+      i += Character.charCount(c);
+    }
+    return true;
+  }
+
+  /** Returns a host as it is written in a URL or before a port: an IPv6 address gets brackets. */
+  public static String urlHost(String host) {
+    return host.indexOf(':') < 0 ? host : "[" + host + "]";
+  }
+}
