@@ -123,12 +123,12 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>test-support</artifactId>
+        <artifactId>paceline-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>test-support-fakes</artifactId>
+        <artifactId>paceline-test-fakes</artifactId>
         <version>${project.version}</version>
       </dependency>
 

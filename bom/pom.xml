@@ -40,42 +40,42 @@
     <dependencies>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>catalog</artifactId>
+        <artifactId>paceline-catalog</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>common</artifactId>
+        <artifactId>paceline-common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>probes</artifactId>
+        <artifactId>paceline-probes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>gossip-core</artifactId>
+        <artifactId>paceline-gossip-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>dnssd-bridge</artifactId>
+        <artifactId>paceline-dnssd-bridge</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>consul-agentless</artifactId>
+        <artifactId>paceline-consul-agentless</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>consul-http</artifactId>
+        <artifactId>paceline-consul-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>consul-agentless-ecwid</artifactId>
+        <artifactId>paceline-consul-agentless-ecwid</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -85,57 +85,57 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>kubernetes</artifactId>
+        <artifactId>paceline-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>sidecar</artifactId>
+        <artifactId>paceline-sidecar</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>grpc-resolver</artifactId>
+        <artifactId>paceline-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>jdk-http-client</artifactId>
+        <artifactId>paceline-jdk-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>okhttp-interceptor</artifactId>
+        <artifactId>paceline-okhttp</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>quarkus-stork</artifactId>
+        <artifactId>paceline-quarkus</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>spring-cloud-discovery</artifactId>
+        <artifactId>paceline-spring</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>spring-cloud-discovery-shaded</artifactId>
+        <artifactId>paceline-spring-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>testkit</artifactId>
+        <artifactId>paceline-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>testkit-spring</artifactId>
+        <artifactId>paceline-testkit-spring</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>simulator</artifactId>
+        <artifactId>paceline-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>catalog</artifactId>
+  <artifactId>paceline-catalog</artifactId>
   <name>Paceline catalog</name>
   <description>The model of services, the read side of a catalog, the registry, and selection</description>
 
@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>common</artifactId>
+      <artifactId>paceline-common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -50,7 +50,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>common</artifactId>
+  <artifactId>paceline-common</artifactId>
   <name>Paceline common</name>
   <description>General utilities for Paceline's other modules, without an API</description>
 
@@ -35,7 +35,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>consul-agentless</artifactId>
+  <artifactId>paceline-consul-agentless</artifactId>
   <name>Paceline consul-agentless</name>
   <description>Consul's catalog without a Consul agent</description>
 
@@ -20,12 +20,12 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <!-- For io.paceline.consul.gossip only. -->
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -71,18 +71,18 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support-fakes</artifactId>
+          <artifactId>paceline-test-fakes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <!-- The gossip of the members in ConsulSimulationTest. -->
           <groupId>io.paceline</groupId>
-          <artifactId>simulator</artifactId>
+          <artifactId>paceline-simulator</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>dnssd-bridge</artifactId>
+  <artifactId>paceline-dnssd-bridge</artifactId>
   <name>Paceline dnssd-bridge</name>
   <description>Answers DNS and mDNS queries from a service catalog</description>
 
@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
@@ -85,17 +85,17 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>gossip-core</artifactId>
+          <artifactId>paceline-gossip-core</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support-fakes</artifactId>
+          <artifactId>paceline-test-fakes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>examples</artifactId>
+  <artifactId>paceline-examples</artifactId>
   <name>Paceline examples</name>
   <description>Small runnable programs, and the tests of the README and the tutorials</description>
 
@@ -25,19 +25,19 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
+      <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless-ecwid</artifactId>
+      <artifactId>paceline-consul-agentless-ecwid</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
@@ -45,11 +45,11 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>jdk-http-client</artifactId>
+      <artifactId>paceline-jdk-http</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>okhttp-interceptor</artifactId>
+      <artifactId>paceline-okhttp</artifactId>
     </dependency>
     <dependency>
       <groupId>dnsjava</groupId>
@@ -63,7 +63,7 @@
     <dependency>
       <!-- The tests run the demo's jar and the agent's, so Maven must build these first. -->
       <groupId>io.paceline</groupId>
-      <artifactId>demo</artifactId>
+      <artifactId>paceline-demo</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -76,12 +76,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>paceline-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>gossip-core</artifactId>
+  <artifactId>paceline-gossip-core</artifactId>
   <name>Paceline gossip-core</name>
   <description>Membership, failure detection and a replicated service catalog on the memberlist/Serf protocol</description>
 
@@ -22,11 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>probes</artifactId>
+      <artifactId>paceline-probes</artifactId>
     </dependency>
     <dependency>
       <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
@@ -88,7 +88,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>kubernetes</artifactId>
+  <artifactId>paceline-kubernetes</artifactId>
   <name>Paceline kubernetes</name>
   <description>Registers the annotated pods of a Kubernetes node</description>
 
@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -74,7 +74,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

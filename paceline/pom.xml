@@ -20,19 +20,19 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
+      <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>probes</artifactId>
+      <artifactId>paceline-probes</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -52,13 +52,13 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <!-- MemberServiceSourceTest also reads the members as Consul's clients do. -->
           <groupId>io.paceline</groupId>
-          <artifactId>consul-http</artifactId>
+          <artifactId>paceline-consul-http</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>probes</artifactId>
+  <artifactId>paceline-probes</artifactId>
   <name>Paceline probes</name>
   <description>The network probes of health checks: HTTP, TCP, UDP, gRPC and HTTP/2 ping</description>
 
@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -55,7 +55,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>sidecar</artifactId>
+  <artifactId>paceline-sidecar</artifactId>
   <name>Paceline sidecar</name>
   <description>The agent: command line, configuration files, logging, the page</description>
 
@@ -27,12 +27,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-http</artifactId>
+      <artifactId>paceline-consul-http</artifactId>
     </dependency>
     <dependency>
       <!-- Optional, so that dependent modules do not get its client. paceline.jar contains it. -->
       <groupId>io.paceline</groupId>
-      <artifactId>kubernetes</artifactId>
+      <artifactId>paceline-kubernetes</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -348,17 +348,17 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>testkit</artifactId>
+          <artifactId>paceline-testkit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support-fakes</artifactId>
+          <artifactId>paceline-test-fakes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

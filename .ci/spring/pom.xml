@@ -72,7 +72,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery</artifactId>
+          <artifactId>paceline-spring</artifactId>
         </dependency>
       </dependencies>
     </profile>
@@ -81,7 +81,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery-shaded</artifactId>
+          <artifactId>paceline-spring-shaded</artifactId>
         </dependency>
       </dependencies>
     </profile>
@@ -90,7 +90,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>dnssd-bridge</artifactId>
+          <artifactId>paceline-dnssd-bridge</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>grpc-resolver</artifactId>
-  <name>Paceline grpc-resolver</name>
+  <artifactId>paceline-grpc</artifactId>
+  <name>Paceline paceline-grpc</name>
   <description>A gRPC name resolver that is fed by the catalog: paceline:///orders</description>
 
   <properties>
@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -44,27 +44,27 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>paceline-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
+      <artifactId>paceline-dnssd-bridge</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>jdk-http-client</artifactId>
-  <name>Paceline jdk-http-client</name>
+  <artifactId>paceline-jdk-http</artifactId>
+  <name>Paceline paceline-jdk-http</name>
   <description>Lets the JDK's HTTP client call services by name: http://orders/</description>
 
   <properties>
@@ -20,16 +20,16 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

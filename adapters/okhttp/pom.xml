@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>okhttp-interceptor</artifactId>
-  <name>Paceline okhttp-interceptor</name>
+  <artifactId>paceline-okhttp</artifactId>
+  <name>Paceline paceline-okhttp</name>
   <description>Lets OkHttp call services by name: http://orders/</description>
 
   <properties>
@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -31,12 +31,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quarkus-stork</artifactId>
-  <name>Paceline quarkus-stork</name>
+  <artifactId>paceline-quarkus</artifactId>
+  <name>Paceline paceline-quarkus</name>
   <description>Registers a Quarkus application, and lets it call services by name: stork://orders</description>
 
   <properties>
@@ -74,12 +74,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

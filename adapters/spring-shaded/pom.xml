@@ -9,9 +9,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>spring-cloud-discovery-shaded</artifactId>
-  <name>Paceline spring-cloud-discovery-shaded</name>
-  <description>spring-cloud-discovery for use with Consul or an agent, with private copies of Gson and Caffeine that Spring Boot does not detect</description>
+  <artifactId>paceline-spring-shaded</artifactId>
+  <name>Paceline paceline-spring-shaded</name>
+  <description>paceline-spring for use with Consul or an agent, with private copies of Gson and Caffeine that Spring Boot does not detect</description>
 
   <properties>
     <module.name>io.paceline.spring.shaded</module.name>
@@ -25,7 +25,7 @@
       <exclusions>
         <exclusion>
           <groupId>io.paceline</groupId>
-          <artifactId>consul-agentless</artifactId>
+          <artifactId>paceline-consul-agentless</artifactId>
         </exclusion>
         <exclusion>
           <groupId>dnsjava</groupId>
@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-discovery</artifactId>
+      <artifactId>paceline-spring</artifactId>
       <exclusions>
         <exclusion>
           <groupId>io.paceline</groupId>
@@ -50,7 +50,7 @@
     <dependency>
       <!-- It is in this jar, so an application must not get it again. -->
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>
@@ -89,7 +89,7 @@
           <skip>false</skip>
           <artifactSet>
             <includes>
-              <include>io.paceline:consul-agentless</include>
+              <include>io.paceline:paceline-consul-agentless</include>
               <include>com.google.code.gson:gson</include>
               <include>com.github.ben-manes.caffeine:caffeine</include>
             </includes>
@@ -106,7 +106,7 @@
           </relocations>
           <filters>
             <filter>
-              <artifact>io.paceline:consul-*</artifact>
+              <artifact>io.paceline:paceline-consul-*</artifact>
               <includes>
                 <include>io/**</include>
               </includes>

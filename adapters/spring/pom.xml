@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>spring-cloud-discovery</artifactId>
-  <name>Paceline spring-cloud-discovery</name>
+  <artifactId>paceline-spring</artifactId>
+  <name>Paceline paceline-spring</name>
   <description>Spring Cloud's DiscoveryClient and ServiceRegistry, with auto-configuration for Spring Boot 3 and 4</description>
 
   <properties>
@@ -61,7 +61,7 @@
     <dependency>
       <!-- Spring's default transport is the JDK's client. -->
       <groupId>io.paceline</groupId>
-      <artifactId>jdk-http-client</artifactId>
+      <artifactId>paceline-jdk-http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -228,12 +228,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

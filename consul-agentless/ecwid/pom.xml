@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>consul-agentless-ecwid</artifactId>
+  <artifactId>paceline-consul-agentless-ecwid</artifactId>
   <name>Paceline consul-agentless-ecwid</name>
   <description>Ecwid's ConsulClient without a Consul agent</description>
 
@@ -20,15 +20,15 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>probes</artifactId>
+      <artifactId>paceline-probes</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-http</artifactId>
+      <artifactId>paceline-consul-http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.ecwid.consul</groupId>
@@ -53,7 +53,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>consul-http</artifactId>
+  <artifactId>paceline-consul-http</artifactId>
   <name>Paceline consul-http</name>
   <description>Consul's HTTP API for any catalog and registry</description>
 
@@ -21,11 +21,11 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -74,12 +74,12 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support-fakes</artifactId>
+          <artifactId>paceline-test-fakes</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>demo</artifactId>
+  <artifactId>paceline-demo</artifactId>
   <name>Paceline demo</name>
   <description>The README's demo; a separate module, so that the first build needs nothing but the agent</description>
 
@@ -41,7 +41,7 @@
     <dependency>
       <!-- The demo runs it in separate processes; nothing is compiled against it. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
+      <artifactId>paceline-sidecar</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -86,7 +86,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>test-support</artifactId>
+          <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>grpc-example</artifactId>
+  <artifactId>paceline-example-grpc</artifactId>
   <name>Paceline example for gRPC</name>
   <description>A gRPC client that finds its servers; a separate module, so that the other examples do not inherit gRPC</description>
 
@@ -25,11 +25,11 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>grpc-resolver</artifactId>
+      <artifactId>paceline-grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -42,7 +42,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

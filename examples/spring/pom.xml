@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>spring-cloud-example</artifactId>
+  <artifactId>paceline-example-spring</artifactId>
   <name>Paceline example for Spring Cloud</name>
   <description>The applications of the Spring tutorial; a separate module, so that the other examples do not inherit Spring</description>
 
@@ -37,7 +37,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-discovery</artifactId>
+      <artifactId>paceline-spring</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
@@ -57,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit-spring</artifactId>
+      <artifactId>paceline-testkit-spring</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -67,7 +67,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>testkit</artifactId>
+  <artifactId>paceline-testkit</artifactId>
   <name>Paceline testkit</name>
   <description>A cluster of real nodes for an application's tests, with a JUnit extension, and the agent in Testcontainers</description>
 
@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -9,8 +9,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>testkit-spring</artifactId>
-  <name>Paceline testkit-spring</name>
+  <artifactId>paceline-testkit-spring</artifactId>
+  <name>Paceline paceline-testkit-spring</name>
   <description>Makes the application of a Spring Boot test a member of the test kit's cluster</description>
 
   <properties>
@@ -32,13 +32,13 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>testkit</artifactId>
+      <artifactId>paceline-testkit</artifactId>
     </dependency>
 
     <!-- The application brings these, in the versions of its Spring Boot. -->
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-discovery</artifactId>
+      <artifactId>paceline-spring</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -54,7 +54,7 @@
 
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>architecture</artifactId>
+  <artifactId>paceline-architecture</artifactId>
   <name>Paceline architecture</name>
   <description>Checks the structure that docs/ARCHITECTURE.md describes against the compiled code</description>
 
@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -35,7 +35,7 @@
     <!-- The tests read the target folders of all modules. These dependencies only make Maven build all of them first. -->
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>examples</artifactId>
+      <artifactId>paceline-examples</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -48,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>grpc-example</artifactId>
+      <artifactId>paceline-example-grpc</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -61,7 +61,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-example</artifactId>
+      <artifactId>paceline-example-spring</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -74,7 +74,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless-ecwid</artifactId>
+      <artifactId>paceline-consul-agentless-ecwid</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -87,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>quarkus-stork</artifactId>
+      <artifactId>paceline-quarkus</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -100,7 +100,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>paceline-simulator</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -113,7 +113,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>faults</artifactId>
+      <artifactId>paceline-faults</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>test-support-fakes</artifactId>
+  <artifactId>paceline-test-fakes</artifactId>
   <name>Paceline test support: fakes</name>
   <description>Catalogs that a test fills by hand. Apart from test-support, which the catalog's own tests need</description>
 
@@ -25,11 +25,11 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>catalog</artifactId>
+      <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

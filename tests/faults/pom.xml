@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>faults</artifactId>
+  <artifactId>paceline-faults</artifactId>
   <name>Paceline fault injection</name>
   <description>Runs many features at once under random faults, and checks every answer against what really ran</description>
 
@@ -29,15 +29,15 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
+      <artifactId>paceline-sidecar</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>paceline-simulator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

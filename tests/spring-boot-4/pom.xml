@@ -9,9 +9,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>spring-cloud-discovery-boot-4</artifactId>
-  <name>Paceline spring-cloud-discovery on Spring Boot 4</name>
-  <description>Runs the tests of spring-cloud-discovery against its jar on Spring Boot 4</description>
+  <artifactId>paceline-spring-boot-4-tests</artifactId>
+  <name>Paceline paceline-spring on Spring Boot 4</name>
+  <description>Runs the tests of paceline-spring against its jar on Spring Boot 4</description>
 
   <properties>
     <module.name>io.paceline.spring.tests</module.name>
@@ -44,7 +44,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-discovery</artifactId>
+      <artifactId>paceline-spring</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -142,22 +142,22 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
+      <artifactId>paceline-dnssd-bridge</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support-fakes</artifactId>
+      <artifactId>paceline-test-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

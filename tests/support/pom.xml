@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>test-support</artifactId>
+  <artifactId>paceline-test-support</artifactId>
   <name>Paceline test support</name>
   <description>What the tests of all modules share</description>
 

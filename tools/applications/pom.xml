@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

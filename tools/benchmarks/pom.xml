@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>benchmarks</artifactId>
+  <artifactId>paceline-benchmarks</artifactId>
   <name>Paceline benchmarks</name>
   <description>JMH benchmarks, and scripts that measure Paceline and its rivals side by side</description>
 
@@ -29,23 +29,23 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline-gossip-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
+      <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
+      <artifactId>paceline-consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
+      <artifactId>paceline-sidecar</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>paceline-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -69,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
     </dependency>
   </dependencies>
 

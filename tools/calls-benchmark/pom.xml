@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>calls-benchmark</artifactId>
+  <artifactId>paceline-calls-benchmark</artifactId>
   <name>Paceline benchmark of failed calls</name>
   <description>Counts failed calls at the caller; a separate module, so that the other benchmarks do not inherit Spring and gRPC</description>
 
@@ -63,24 +63,24 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-discovery</artifactId>
+      <artifactId>paceline-spring</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>grpc-resolver</artifactId>
+      <artifactId>paceline-grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>jdk-http-client</artifactId>
+      <artifactId>paceline-jdk-http</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>okhttp-interceptor</artifactId>
+      <artifactId>paceline-okhttp</artifactId>
     </dependency>
     <dependency>
       <!-- Only so that its jar is built first: the agents run from it. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
+      <artifactId>paceline-sidecar</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -110,11 +110,11 @@
     <dependency>
       <!-- For its tables and statistics. -->
       <groupId>io.paceline</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>paceline-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -27,18 +27,18 @@
     <dependency>
       <!-- So that its jar is built first. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
+      <artifactId>paceline-sidecar</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>test-support</artifactId>
+      <artifactId>paceline-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <!-- ChartFeaturesIT runs its applications in pods. -->
       <groupId>io.paceline</groupId>
-      <artifactId>spring-cloud-example</artifactId>
+      <artifactId>paceline-example-spring</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

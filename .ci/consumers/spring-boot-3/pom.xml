@@ -35,19 +35,19 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery</artifactId>
+          <artifactId>paceline-spring</artifactId>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>consul-agentless</artifactId>
+          <artifactId>paceline-consul-agentless</artifactId>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>dnssd-bridge</artifactId>
+          <artifactId>paceline-dnssd-bridge</artifactId>
         </dependency>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>consul-http</artifactId>
+          <artifactId>paceline-consul-http</artifactId>
         </dependency>
       </dependencies>
     </profile>

@@ -41,7 +41,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>quarkus-stork</artifactId>
+      <artifactId>paceline-quarkus</artifactId>
       <version>${paceline.version}</version>
     </dependency>
   </dependencies>

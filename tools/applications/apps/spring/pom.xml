@@ -68,7 +68,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery</artifactId>
+          <artifactId>paceline-spring</artifactId>
           <version>${paceline.version}</version>
         </dependency>
       </dependencies>
@@ -78,7 +78,7 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>spring-cloud-discovery-shaded</artifactId>
+          <artifactId>paceline-spring-shaded</artifactId>
           <version>${paceline.version}</version>
         </dependency>
       </dependencies>

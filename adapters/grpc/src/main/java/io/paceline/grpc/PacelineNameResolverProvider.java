@@ -104,7 +104,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   private static void requireSupportedVersion() {
     if (!RequiredLibraries.isPresent(() -> StatusOr.class)) {
       throw new IllegalStateException(
-          "grpc-resolver needs gRPC 1.68.1 or later, but the application has "
+          "paceline-grpc needs gRPC 1.68.1 or later, but the application has "
               + requireNonNullElse(
                   NameResolver.class.getPackage().getImplementationVersion(), "an older one")
               + "; import io.grpc:grpc-bom 1.68.1 or later");

@@ -126,7 +126,7 @@ public final class DiscoveryInterceptor {
       Interceptor.Chain.class.getMethod("withDns", Dns.class);
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(
-          "okhttp-interceptor needs OkHttp 5.4 or later, but an older one comes first on the class"
+          "paceline-okhttp needs OkHttp 5.4 or later, but an older one comes first on the class"
               + " path; import com.squareup.okhttp3:okhttp-bom 5.4.0 or later, or exclude"
               + " com.squareup.okhttp3:okhttp from the dependency that brings it, such as Retrofit",
           e);

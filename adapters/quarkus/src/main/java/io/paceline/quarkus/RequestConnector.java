@@ -24,7 +24,7 @@ final class RequestConnector {
       clientField = RestClientRequestContext.class.getDeclaredField("httpClient");
       clientField.setAccessible(true);
     } catch (NoSuchFieldException e) {
-      throw new IllegalStateException("quarkus-stork needs Quarkus 3.33 on a JVM", e);
+      throw new IllegalStateException("paceline-quarkus needs Quarkus 3.33 on a JVM", e);
     }
   }
 

@@ -19,11 +19,11 @@ final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundExc
       List.of(
           new Part(
               "Consul or an agent",
-              "Replace the dependency spring-cloud-discovery with spring-cloud-discovery-shaded.",
+              "Replace the dependency paceline-spring with paceline-spring-shaded.",
               List.of("com.google.gson.", "com.github.benmanes.caffeine.")),
           new Part(
               "DNS or multicast DNS",
-              "Add the dependency io.paceline:dnssd-bridge.",
+              "Add the dependency io.paceline:paceline-dnssd-bridge.",
               List.of("org.xbill.DNS.", "javax.jmdns.")));
 
   @Override
