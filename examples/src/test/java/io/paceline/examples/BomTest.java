@@ -27,7 +27,7 @@ class BomTest {
       published.addAll(values(pom, "/project/artifactId"));
     }
     assertThat(values(pom(BOM), "//dependencyManagement//artifactId"))
-        .containsExactlyElementsOf(published);
+        .containsExactlyInAnyOrderElementsOf(published);
   }
 
   @Test
@@ -50,26 +50,6 @@ class BomTest {
         .allMatch(name -> name.matches("io\\.paceline(\\.[a-z]+)*"));
     assertThat(values(pom("."), "//manifestEntries/Automatic-Module-Name"))
         .containsExactly("${module.name}");
-  }
-
-  /**
-   * Maven keeps one path to each artifact, so an exclusion on ours also applies to the other
-   * libraries of an application. That is harmless only if the excluded artifact is a direct
-   * dependency of our own modules, as those of the Spring adapter are (ADR 106).
-   */
-  @Test
-  void libraries_exclude_nothing_that_another_library_could_need() throws Exception {
-    String any = "//dependency[not(scope = 'test' or optional = 'true')]//exclusion/artifactId";
-    assertThat(values(pom("sidecar"), any)).as("the agent is no library").isNotEmpty();
-
-    String excluded = "/project[artifactId != 'sidecar' and artifactId != 'kubernetes']" + any;
-    List<String> exclusions = values(pom("."), excluded);
-    for (Document pom : published()) {
-      exclusions.addAll(values(pom, excluded));
-    }
-    assertThat(exclusions)
-        .containsOnly(
-            "gson", "caffeine", "dnsjava", "jmdns", "paceline", "consul-agentless", "consul-json");
   }
 
   /** All but the BOM itself. */

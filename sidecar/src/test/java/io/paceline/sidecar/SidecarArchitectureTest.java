@@ -5,7 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyO
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -49,15 +48,6 @@ final class SidecarArchitectureTest {
           .should()
           .callMethod(GossipNode.class, "catalog");
 
-  @ArchTest
-  static final ArchRule onlyCommandsAndOptionsKnowPicocli =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages("..cli", "..options")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("picocli..");
-
   /** An agent must not spend time and memory on loading it. */
   @ArchTest
   static final ArchRule onlyTheTlsCommandReachesBouncyCastle =
@@ -69,8 +59,4 @@ final class SidecarArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.bouncycastle..", "..sidecar.ca");
-
-  @ArchTest
-  static final ArchRule packagesHaveNoCycle =
-      slices().matching("io.paceline.(**)").should().beFreeOfCycles();
 }

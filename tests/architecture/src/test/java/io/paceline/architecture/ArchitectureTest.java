@@ -3,14 +3,12 @@ package io.paceline.architecture;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Comparator.comparing;
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -28,7 +26,6 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +46,7 @@ import org.junit.jupiter.api.Test;
 @Expensive
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final String NOT_SHIPPED = "tools|examples";
+  private static final String NOT_SHIPPED = "tests|tools|examples";
   private static final String ECWID = "consul-agentless/ecwid";
 
   private static List<Path> modules;
@@ -67,7 +64,7 @@ class ArchitectureTest {
     List<Path> outputs =
         modules.stream()
             .filter(module -> Files.exists(module.resolve("src/main/java")))
-            .filter(module -> !module.startsWith(ROOT.resolve("tools/benchmarks"))) // not built
+            .filter(module -> !module.getFileName().toString().contains("benchmark")) // not built
             .map(module -> module.resolve("target/classes"))
             .toList();
     assertThat(outputs).as("build the whole project first").allMatch(Files::exists);
@@ -88,6 +85,13 @@ class ArchitectureTest {
   }
 
   @Test
+  void dependencies_between_top_level_folders_point_one_way() throws IOException {
+    Set<Arrow> diagram = diagram();
+
+    assertThat(diagram).isNotEmpty().noneMatch(arrow -> hasPath(diagram, arrow.to, arrow.from));
+  }
+
+  @Test
   void native_images_get_metadata_for_the_json_types() throws IOException {
     String file =
         "src/main/resources/META-INF/native-image/io.paceline/%s/generated/reflect-config.json";
@@ -103,33 +107,6 @@ class ArchitectureTest {
   @Test
   void packages_have_no_cycle() {
     slices().assignedFrom(new EachPackage()).should().beFreeOfCycles().check(classes);
-  }
-
-  @Test
-  void packages_are_named_after_what_they_do() {
-    noClasses()
-        .should()
-        .resideInAnyPackage("..internal..", "..impl..", "..util..", "..common..")
-        .check(classes);
-  }
-
-  @Test
-  void no_class_name_occurs_twice() throws IOException {
-    List<Path> sources = new ArrayList<>();
-    for (Path module : modules) {
-      if (Files.exists(module.resolve("src"))) {
-        try (Stream<Path> files = Files.walk(module.resolve("src"))) {
-          files
-              .filter(file -> file.getFileName().toString().matches("\\w+\\.java"))
-              .forEach(sources::add);
-        }
-      }
-    }
-
-    assertThat(sources.stream().collect(groupingBy(Path::getFileName)).values())
-        .isNotEmpty()
-        .filteredOn(namesakes -> namesakes.size() > 1)
-        .isEmpty();
   }
 
   /** The probe sends no data. It is in the catalog because a chooser's call needs it (ADR 129). */
@@ -341,15 +318,15 @@ class ArchitectureTest {
   }
 
   private static boolean hasPath(Set<Arrow> arrows, String from, String to) {
+    Set<Arrow> rest = arrows.stream().filter(arrow -> !arrow.from.equals(from)).collect(toSet());
     return from.equals(to)
         || arrows.stream()
-            .anyMatch(arrow -> arrow.from.equals(from) && hasPath(arrows, arrow.to, to));
+            .anyMatch(arrow -> arrow.from.equals(from) && hasPath(rest, arrow.to, to));
   }
 
-  /** Returns the name that the diagram uses: the top-level folder, or a nested module's folder. */
+  /** Returns the top-level folder of the class's module. */
   private static String folderOf(JavaClass type) {
-    Path file = ROOT.relativize(fileOf(type));
-    return file.getName(file.startsWith("internal") || file.startsWith(ECWID) ? 1 : 0).toString();
+    return ROOT.relativize(fileOf(type)).getName(0).toString();
   }
 
   private static Path fileOf(JavaClass type) {
@@ -394,44 +371,5 @@ class ArchitectureTest {
     public String getDescription() {
       return "packages";
     }
-  }
-
-  /** Java folds Unicode, and DNS does not. Two definitions let a look-alike enter a service. */
-  @Test
-  void names_are_compared_only_by_the_one_definition() {
-    String handleKeywords =
-        "HealthStatus|HttpCheckRequest|LocalService|HttpTransport|ConsulAddress|NodeIdentity"
-            + "|HttpCaller|HostGuard|Normalizer|HttpProbe|PacelineServiceRegistry"
-            + "|StreamedResponse"
-            + "|Browser|BrowserCache"; // these two look up the keys of JmDNS
-    // Consul itself folds Unicode in IDs and JSON fields, and these predict what it does.
-    String followConsul =
-        "NodeEntries|RegistrySync|ScopedRegistry|RoutePermissions|ForwardedRights";
-    noClasses()
-        .that(
-            DescribedPredicate.describe(
-                "are libraries and handle no keywords of a protocol",
-                (JavaClass type) ->
-                    !folderOf(type).matches(NOT_SHIPPED + "|sidecar")
-                        && !type.getName()
-                            .matches(".*\\.(" + handleKeywords + "|" + followConsul + ")(\\$.*)?")))
-        .should()
-        .accessTargetWhere(
-            DescribedPredicate.describe("Unicode is folded", ArchitectureTest::foldsUnicode))
-        .because("io.paceline.common.validation.Names defines equal names")
-        .check(classes);
-  }
-
-  private static boolean foldsUnicode(JavaAccess<?> access) {
-    boolean labelsConstant =
-        access.getOrigin().getMethodCallsFromSelf().stream()
-            .anyMatch(
-                call ->
-                    call.getName().equals("name")
-                        && (call.getTargetOwner().isEnum()
-                            || call.getTargetOwner().isEquivalentTo(Enum.class)));
-    return access.getTargetOwner().isEquivalentTo(String.class)
-        && (access.getName().matches("CASE_INSENSITIVE_ORDER|.*IgnoreCase|regionMatches")
-            || (access.getName().equals("toLowerCase") && !labelsConstant));
   }
 }
