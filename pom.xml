@@ -121,6 +121,22 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- These modules are not published, so the BOM does not list them. -->
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>paceline-sidecar</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>paceline-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>paceline-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>paceline-test-support</artifactId>

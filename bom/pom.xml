@@ -85,16 +85,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>paceline-kubernetes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>paceline-sidecar</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>paceline-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -131,11 +121,6 @@
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>paceline-testkit-spring</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>paceline-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

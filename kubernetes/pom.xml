@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.paceline.kubernetes</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <fabric8.version>8.0.0</fabric8.version>
   </properties>
 

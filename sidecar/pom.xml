@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <test.processes>2</test.processes>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- Logback is the provider of SLF4J here, also in tests. -->

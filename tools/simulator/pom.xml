@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.paceline.simulator</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <test.processes>2</test.processes>
   </properties>
 
