@@ -83,10 +83,6 @@ class ReadmeIT {
     terminal.repeat(page.next("SRV"));
     assertThat(terminal.run("curl -fsSL http://127.0.0.1:8500/")).contains("<html");
     terminal.run(page.next("kill"));
-<<<<<<< HEAD
-    terminal.run("wait");
-=======
->>>>>>> bf6b7377 (Rewrite the README as one story that a test runs from top to bottom)
   }
 
   private void agentlessConsul(Terminal terminal) throws IOException {
