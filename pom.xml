@@ -57,8 +57,7 @@
     <module>examples/spring</module>
     <module>tools/simulator</module>
     <module>tests/faults</module>
-    <module>tools/kubernetes</module>
-    <module>tools/applications</module>
+    <module>tests/system</module>
     <module>tests/architecture</module>
   </modules>
 
@@ -351,7 +350,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- Tests use the class path, as most applications do. .ci/consumers covers the module path. -->
+            <!-- Tests use the class path, as most applications do. tests/system/consumers covers the module path. -->
             <useModulePath>false</useModulePath>
             <compilerArgs>
               <!-- String concatenation as before Java 9. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->
@@ -691,7 +690,7 @@
               <failOnWarning>${failOnWarnings}</failOnWarning>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing</arg>
-                <!-- What javadoc would reject, without a run of it for each module. .ci/public-api.xml checks for missing Javadoc. -->
+                <!-- What javadoc would reject, without a run of it for each module. tests/architecture/public-api.xml checks for missing Javadoc. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -723,7 +722,7 @@
             <artifactId>maven-checkstyle-plugin</artifactId>
             <version>3.6.0</version>
             <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
+              <configLocation>${maven.multiModuleProjectDirectory}/tests/architecture/public-api.xml</configLocation>
               <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
               <!-- The exported packages, and the adapters. ArchitectureTest compares this list with the module descriptors. -->
               <includes>

@@ -52,7 +52,7 @@ jobs:
           set-java-home: false
       - run: mvn -B install -DskipTests
       - run: mvn -B verify -Pnative,expensive -pl sidecar -Dtest=none
-      - run: .ci/interop -Pnative -DskipNativeBuild -pl sidecar -Dtest=none
+      - run: .ci/interop -Pnative -DskipNativeBuild -pl sidecar,tests/system -Dtest=none
 
   # Not a part of .ci/extended, because its result depends on an online database.
   vulnerabilities:

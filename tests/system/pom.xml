@@ -9,12 +9,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kubernetes-tests</artifactId>
-  <name>Paceline in Kubernetes</name>
-  <description>Runs the Helm chart and its guide in a real cluster</description>
+  <artifactId>paceline-system-tests</artifactId>
+  <name>Paceline system tests</name>
+  <description>Runs the packaged product on hosts, in containers, in Kubernetes and in applications</description>
 
   <properties>
-    <module.name>io.paceline.tools.kubernetes</module.name>
+    <module.name>io.paceline.system</module.name>
     <!-- No module depends on this one, and it has only tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -25,7 +25,6 @@
 
   <dependencies>
     <dependency>
-      <!-- So that its jar is built first. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-sidecar</artifactId>
       <scope>test</scope>
@@ -52,12 +51,28 @@
       <artifactId>error_prone_annotations</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>paceline-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For io.paceline.testing.TestCa. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- KubernetesIT builds the image from the packaged sidecar. -->
+        <!-- The *IT tests use the packaged jars. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
@@ -71,4 +86,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The tests start the native agent, which the sidecar's profile of this name builds. -->
+      <id>native</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <paceline.native>${maven.multiModuleProjectDirectory}/sidecar/target/paceline</paceline.native>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

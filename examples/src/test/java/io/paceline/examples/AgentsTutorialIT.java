@@ -6,6 +6,7 @@ import io.paceline.examples.Tutorial.Step;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ class AgentsTutorialIT {
 
       page.skip("mvn ");
       Files.createSymbolicLink(
-          directory.resolve("paceline.jar"), Shell.ROOT.resolve("sidecar/target/paceline.jar"));
+          directory.resolve("paceline.jar"),
+          Repository.ROOT.resolve("sidecar/target/paceline.jar"));
       Step alias = page.next("alias ");
       first.run(alias);
       second.run(alias);

@@ -10,6 +10,7 @@ import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Shell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

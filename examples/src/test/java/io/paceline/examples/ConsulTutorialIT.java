@@ -3,6 +3,7 @@ package io.paceline.examples;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class ConsulTutorialIT {
 
       page.skip("apt-get ");
       page.skip("mvn ");
-      Files.createSymbolicLink(directory.resolve("sidecar"), Shell.ROOT.resolve("sidecar"));
+      Files.createSymbolicLink(directory.resolve("sidecar"), Repository.ROOT.resolve("sidecar"));
       web.run(page.next("alias "));
       web.run(page.next("keygen"));
       web.run(page.next("paceline agent"));

@@ -2,6 +2,7 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

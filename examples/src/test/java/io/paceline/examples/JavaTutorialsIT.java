@@ -4,6 +4,7 @@ import io.paceline.examples.Tutorial.Step;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,7 @@ class JavaTutorialsIT {
   private Terminal terminalWithPacelineInstalled(Tutorial page) throws IOException {
     page.skip("mvn install");
     Terminal terminal = Terminal.open(directory);
-    terminal.run(Shell.ROOT.resolve(".ci/consumers/repository") + " repository");
+    terminal.run(Repository.ROOT.resolve("tests/apps/repository") + " repository");
     terminal.run(
         "export MAVEN_OPTS=\"$MAVEN_OPTS " + QUICK_START + " -Dmaven.repo.local=$PWD/repository\"");
     return terminal;

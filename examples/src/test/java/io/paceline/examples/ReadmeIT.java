@@ -7,6 +7,8 @@ import io.paceline.examples.Tutorial.Step;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
+import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +48,7 @@ class ReadmeIT {
     RealProgram.DIG.path();
     RealProgram.CURL.path();
     for (String module : List.of("sidecar", "examples")) {
-      Files.createSymbolicLink(directory.resolve(module), Shell.ROOT.resolve(module));
+      Files.createSymbolicLink(directory.resolve(module), Repository.ROOT.resolve(module));
     }
     try (IsolatedHost laptop = new IsolatedHost();
         Terminal terminal = Terminal.open(directory, laptop)) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Repository;
+import io.paceline.testing.Shell;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +68,7 @@ class StandaloneModulesIT {
   }
 
   private String runAlone(String module, Map<String, String> environment) throws IOException {
-    String readme = Files.readString(Shell.ROOT.resolve(module).resolve("README.md"));
+    String readme = Files.readString(Repository.ROOT.resolve(module).resolve("README.md"));
     String example = SNIPPET.matcher(readme).results().findFirst().orElseThrow().group(1);
     // Not the examples' jar, whose manifest adds every library.
     List<String> classPath = new ArrayList<>(List.of(TARGET.resolve("classes").toString()));

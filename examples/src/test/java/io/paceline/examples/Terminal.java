@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.examples.Tutorial.Step;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 
-/** A real member of memberlist without Serf ({@code .ci/memberlist}), and what it has said. */
+/**
+ * A real member of memberlist without Serf ({@code tests/peers/memberlist}), and what it has said.
+ */
 final class MemberlistPeer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MEMBERS = "members: ";

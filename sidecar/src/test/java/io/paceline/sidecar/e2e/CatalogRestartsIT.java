@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

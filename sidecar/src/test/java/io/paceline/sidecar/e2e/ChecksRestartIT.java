@@ -9,6 +9,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
+import io.paceline.testing.agent.CheckedApplication;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,7 +94,7 @@ class ChecksRestartIT {
 
   @Test
   void tls_udp_and_alias_checks_run_after_a_crash_and_changes_are_logged() throws Exception {
-    try (CheckedApplication shop = new CheckedApplication(directory)) {
+    try (CheckedApplication shop = new CheckedApplication()) {
       try (RunningAgent agent = start()) {
         shop.register(agent, "10000h");
         shop.register(agent, "10000h");

@@ -3,13 +3,15 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

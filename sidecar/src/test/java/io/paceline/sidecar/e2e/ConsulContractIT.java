@@ -8,6 +8,7 @@ import io.paceline.sidecar.e2e.ConsulDifferences.Difference;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

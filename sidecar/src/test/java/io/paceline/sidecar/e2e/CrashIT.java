@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.testing.Expensive;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

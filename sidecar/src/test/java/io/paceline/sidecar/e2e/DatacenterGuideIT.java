@@ -3,10 +3,12 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

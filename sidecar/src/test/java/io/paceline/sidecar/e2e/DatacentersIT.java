@@ -9,6 +9,7 @@ import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.e2e;
 
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

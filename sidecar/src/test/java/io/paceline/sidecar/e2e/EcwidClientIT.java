@@ -11,6 +11,7 @@ import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.health.model.HealthService;
 import io.paceline.testing.Expensive;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,9 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Expensive;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

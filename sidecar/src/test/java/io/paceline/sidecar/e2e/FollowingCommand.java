@@ -1,5 +1,7 @@
 package io.paceline.sidecar.e2e;
 
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

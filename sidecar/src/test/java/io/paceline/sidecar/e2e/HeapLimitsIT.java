@@ -22,6 +22,8 @@ import io.paceline.gossip.wire.WireOptions;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -6,6 +6,7 @@ import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.util.List;
 import org.awaitility.Awaitility;

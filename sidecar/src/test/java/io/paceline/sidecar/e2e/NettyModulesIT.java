@@ -3,6 +3,8 @@ package io.paceline.sidecar.e2e;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.agent.JvmOnly;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;

@@ -4,6 +4,9 @@ import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Expensive;
+import io.paceline.testing.agent.JvmOnly;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

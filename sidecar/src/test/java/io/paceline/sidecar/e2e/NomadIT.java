@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

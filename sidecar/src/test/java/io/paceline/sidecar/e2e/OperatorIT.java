@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
+import io.paceline.testing.agent.JvmOnly;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -8,6 +8,7 @@ import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

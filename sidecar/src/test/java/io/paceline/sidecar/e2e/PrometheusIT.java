@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

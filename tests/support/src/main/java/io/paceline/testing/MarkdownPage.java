@@ -3,7 +3,6 @@ package io.paceline.testing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -45,15 +44,9 @@ public final class MarkdownPage {
 
   /** Reads a page by its path in the repository, such as {@code docs/tutorials/embed.md}. */
   public static MarkdownPage read(String path) {
-    Path root = Path.of("").toAbsolutePath();
-    while (root != null && !Files.exists(root.resolve("docs/ARCHITECTURE.md"))) {
-      root = root.getParent();
-    }
-    if (root == null) {
-      throw new IllegalStateException("the working directory is outside the repository");
-    }
     try {
-      return new MarkdownPage(path, Files.readString(root.resolve(path)).replace("\r\n", "\n"));
+      return new MarkdownPage(
+          path, Files.readString(Repository.ROOT.resolve(path)).replace("\r\n", "\n"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -25,7 +25,7 @@ public enum RealProgram {
   TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
   /** A bare member of the library that serf is built on; the program is in {@code .ci}. */
   MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
-  /** A folder: the applications of {@code .ci/frameworks}, built. */
+  /** A folder: the applications of {@code tests/apps}, built. */
   FRAMEWORKS("frameworks", "1", "FRAMEWORKS_DIR"),
   DIG("dig", "any", "DIG_BIN"),
   KDIG("kdig", "any", "KDIG_BIN"),

@@ -1,9 +1,8 @@
-package io.paceline.examples;
+package io.paceline.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,31 +12,29 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs commands as a user types them in the root of the repository, and ends them when closed. */
-final class Shell implements AutoCloseable {
-  static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-
+public final class Shell implements AutoCloseable {
   /** The Java of this test, whatever the PATH has. */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
   private static final Duration TIME_MAX = Duration.ofMinutes(10);
 
   /** A started command; its standard output and error go to one file. */
-  record Job(Process process, Path file) {
-    String output() throws IOException {
+  public record Job(Process process, Path file) {
+    public String output() throws IOException {
       return Files.readString(file);
     }
 
-    String awaitOutput(String text) throws IOException {
+    public String awaitOutput(String text) throws IOException {
       await().atMost(TIME_MAX).until(() -> !process.isAlive() || output().contains(text));
       assertThat(output()).contains(text);
       return output();
     }
 
-    String awaitExit(int status) throws IOException {
+    public String awaitExit(int status) throws IOException {
       return awaitExit(status, TIME_MAX);
     }
 
-    String awaitExit(int status, Duration timeMax) throws IOException {
+    public String awaitExit(int status, Duration timeMax) throws IOException {
       await().atMost(timeMax).until(() -> !process.isAlive());
       assertThat(process.exitValue()).as(output()).isEqualTo(status);
       return output();
@@ -49,29 +46,29 @@ final class Shell implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
 
   /** The output of commands is stored in the directory. */
-  Shell(Path directory, Map<String, String> environment) {
+  public Shell(Path directory, Map<String, String> environment) {
     this.directory = directory;
     this.environment = environment;
   }
 
   /** The output of a command that must succeed. */
-  String run(String command) throws IOException {
+  public String run(String command) throws IOException {
     return start(command).awaitExit(0);
   }
 
   /** Starts a command line of bash, which only the interop suite may need. */
-  Job start(String command) throws IOException {
+  public Job start(String command) throws IOException {
     ProcessBuilder bash = new ProcessBuilder(RealProgram.BASH.path().toString(), "-c", command);
     useThisJava(bash);
     return start(bash);
   }
 
-  static void useThisJava(ProcessBuilder shell) {
+  public static void useThisJava(ProcessBuilder shell) {
     shell.environment().merge("PATH", JAVA_BIN.toString(), (path, java) -> java + ":" + path);
   }
 
   /** Starts {@code java} without a shell. */
-  Job java(String... arguments) throws IOException {
+  public Job java(String... arguments) throws IOException {
     ProcessBuilder java = new ProcessBuilder(JAVA_BIN.resolve("java").toString());
     java.command().addAll(List.of(arguments));
     return start(java);
@@ -79,7 +76,7 @@ final class Shell implements AutoCloseable {
 
   private Job start(ProcessBuilder builder) throws IOException {
     Path out = Files.createTempFile(directory, "command", "");
-    builder.directory(ROOT.toFile()).environment().putAll(environment);
+    builder.directory(Repository.ROOT.toFile()).environment().putAll(environment);
     Process process = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
     processes.add(process);
     return new Job(process, out);

@@ -1,35 +1,40 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.paceline.catalog.Bytes;
-import io.paceline.common.tls.PemTls;
-import io.paceline.testing.TestCa;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.paceline.testing.Http;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLContext;
 
 /** An application with an untrusted certificate, and checks that need the rarer parts of a JDK. */
-final class CheckedApplication implements AutoCloseable {
+public final class CheckedApplication implements AutoCloseable {
   private final InetSocketAddress anyPort =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private final HttpsServer https = HttpsServer.create(anyPort, 0);
   private final DatagramSocket udp = new DatagramSocket(anyPort);
 
-  CheckedApplication(Path directory) throws Exception {
-    TestCa.Issued issued = new TestCa(directory, "shop-ca").issue("shop");
-    https.setHttpsConfigurator(
-        new HttpsConfigurator(PemTls.server(issued.certificate(), issued.key()).context()));
+  public CheckedApplication() throws Exception {
+    X509Bundle certificate =
+        new CertificateBuilder()
+            .subject("CN=shop")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
+    https.setHttpsConfigurator(new HttpsConfigurator(tls));
     https.createContext(
         "/",
         exchange -> {
-          String body = Bytes.wrap(exchange.getRequestBody().readAllBytes()).utf8();
+          String body =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
           String request =
               exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body;
           exchange.getResponseHeaders().add("Location", "/up");
@@ -39,7 +44,7 @@ final class CheckedApplication implements AutoCloseable {
     https.start();
   }
 
-  void register(RunningAgent agent, String interval) throws IOException {
+  public void register(RunningAgent agent, String interval) throws IOException {
     String body =
         """
         {"Name": "shop", "Checks": [
@@ -48,16 +53,13 @@ final class CheckedApplication implements AutoCloseable {
           {"UDP": "127.0.0.1:%s", "Interval": "%3$s"},
           {"AliasService": "shop"}]}"""
             .formatted(https.getAddress().getPort(), udp.getLocalPort(), interval);
-    HttpExchange reply = HttpExchange.ask(agent.http(), "PUT /v1/agent/service/register", body);
-    assertThat(reply.status()).as(reply.toString()).isEqualTo(200);
+    Http.put(agent.url("/v1/agent/service/register"), body);
   }
 
-  void awaitPassing(RunningAgent agent) {
+  public void awaitPassing(RunningAgent agent) {
     await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> HttpExchange.ask(agent.http(), "GET /v1/agent/health/service/id/shop", ""),
-            reply -> reply.status() == 200);
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> Http.get(agent.url("/v1/agent/health/service/id/shop")));
   }
 
   @Override

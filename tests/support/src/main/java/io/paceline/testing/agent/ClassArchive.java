@@ -1,10 +1,11 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Http;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -42,7 +43,7 @@ final class ClassArchive {
     List<String> program =
         PacelineJar.byJava(jar, "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable");
     try (RunningAgent agent = RunningAgent.start(program, directory, "recorded")) {
-      new CatalogCalls().register(agent, "web", 80);
+      Http.put(agent.url("/v1/agent/service/register"), "{\"Name\": \"web\", \"Port\": 80}");
       agent.cli("leave");
       agent.awaitEnd();
       assertThat(archive).as("written when the agent ends; its log: %s", agent.log()).exists();

@@ -1,22 +1,22 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The real {@code dig}. A test that needs it ends at once where it is missing. */
-final class Dig {
+public final class Dig {
   private final Path dig = RealProgram.DIG.path();
 
   /** The whole output. */
-  String ask(RunningAgent agent, String... question) {
+  public String ask(RunningAgent agent, String... question) {
     return ask(agent.dns(), question);
   }
 
   /** The same for the DNS server at this host and port. */
-  String ask(String[] server, String... question) {
+  public String ask(String[] server, String... question) {
     List<String> words = new ArrayList<>();
     words.add(dig.toString());
     words.addAll(List.of("@" + server[0], "-p", server[1]));
@@ -30,11 +30,11 @@ final class Dig {
   }
 
   /** The data of the answer section only, one record a line, in order. */
-  List<String> answer(RunningAgent agent, String... question) {
+  public List<String> answer(RunningAgent agent, String... question) {
     return answer(agent.dns(), question);
   }
 
-  List<String> answer(String[] server, String... question) {
+  public List<String> answer(String[] server, String... question) {
     List<String> words = new ArrayList<>(List.of(question));
     words.add("+short");
     return ask(server, words.toArray(String[]::new)).lines().sorted().toList();

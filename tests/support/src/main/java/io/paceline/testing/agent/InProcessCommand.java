@@ -1,9 +1,8 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paceline.sidecar.cli.PacelineCommand;
-import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -13,6 +12,9 @@ import java.util.List;
  * It redirects standard output, so only one command runs at a time.
  */
 final class InProcessCommand {
+  /** Loaded by name, because the sidecar's own tests depend on this module. */
+  private static final String COMMAND = "io.paceline.sidecar.cli.PacelineCommand";
+
   private InProcessCommand() {}
 
   static synchronized Result run(List<String> words) {
@@ -23,11 +25,13 @@ final class InProcessCommand {
     System.setOut(new PrintStream(outBytes, true, UTF_8));
     System.setErr(new PrintStream(errBytes, true, UTF_8));
     try {
-      int exitCode = PacelineCommand.run(words);
+      int exitCode = (int) Class.forName(COMMAND).getMethod("run", List.class).invoke(null, words);
       return new Result(
           exitCode,
           PacelineJar.text(outBytes.toByteArray()),
           PacelineJar.text(errBytes.toByteArray()));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("could not run " + COMMAND, e);
     } finally {
       System.setOut(out);
       System.setErr(err);

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -7,4 +7,4 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 /** Marks a test of the jar or of its Java runtime, which says nothing about the native agent. */
 @Retention(RetentionPolicy.RUNTIME)
 @DisabledIfSystemProperty(named = PacelineJar.NATIVE_PROPERTY, matches = ".+")
-@interface JvmOnly {}
+public @interface JvmOnly {}

@@ -1,6 +1,7 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
 import io.paceline.testing.ChildProcess;
+import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,15 +12,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The packaged jar, run as a process of its own: what a user runs. */
-final class PacelineJar {
+public final class PacelineJar {
   /** The Java that runs the tests. */
-  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  public static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
   /** Maven's profile {@code native} sets this property to the path of the native agent. */
-  static final String NATIVE_PROPERTY = "paceline.native";
+  public static final String NATIVE_PROPERTY = "paceline.native";
 
   /** Whether the tests start the native agent in place of the jar. */
-  static final boolean IS_NATIVE = System.getProperty(NATIVE_PROPERTY) != null;
+  public static final boolean IS_NATIVE = System.getProperty(NATIVE_PROPERTY) != null;
 
   /** Building the launcher takes minutes if other tests share the processors. */
   private static final long COMMAND_SECONDS_MAX = 600;
@@ -28,27 +30,27 @@ final class PacelineJar {
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   /** What a command did. */
-  record Result(int exitCode, String out, String err) {}
+  public record Result(int exitCode, String out, String err) {}
 
   private PacelineJar() {}
 
   /** Runs a command to its end. */
-  static Result run(String... words) {
+  public static Result run(String... words) {
     return run(List.of(words));
   }
 
-  static Result run(List<String> words) {
+  public static Result run(List<String> words) {
     return finish(command(words));
   }
 
-  static ProcessBuilder command(List<String> words) {
+  public static ProcessBuilder command(List<String> words) {
     List<String> command = new ArrayList<>(program());
     command.addAll(words);
     return process(command);
   }
 
   /** Without the variables that a JVM announces on standard error, which tests compare. */
-  static ProcessBuilder process(List<String> command) {
+  public static ProcessBuilder process(List<String> command) {
     ProcessBuilder process = new ProcessBuilder(command);
     process.environment().keySet().removeAll(JVM_OPTION_VARIABLES);
     return process;
@@ -57,26 +59,26 @@ final class PacelineJar {
   /**
    * The command that starts the packaged jar. Tests run it hundreds of times, so it must be quick.
    */
-  static List<String> program() {
+  public static List<String> program() {
     return IS_NATIVE
         ? List.of(System.getProperty(NATIVE_PROPERTY))
         : byJava(path(), ClassArchive.OPTION);
   }
 
   /** The same with options that both a JVM and a native image accept. */
-  static List<String> programWith(String... options) {
+  public static List<String> programWith(String... options) {
     return IS_NATIVE ? command(List.of(options)).command() : byJava(path(), options);
   }
 
   /** The command that starts a jar in a short-lived JVM. */
-  static List<String> byJava(Path jar, String... jvmOptions) {
+  public static List<String> byJava(Path jar, String... jvmOptions) {
     List<String> command = ChildProcess.java(jvmOptions);
     command.addAll(List.of("-jar", jar.toString()));
     return command;
   }
 
-  static Path path() {
-    Path jar = Path.of("target", "paceline.jar").toAbsolutePath();
+  public static Path path() {
+    Path jar = Repository.ROOT.resolve("sidecar/target/paceline.jar");
     if (!Files.exists(jar)) {
       throw new AssertionError(jar + " is missing: it is made in the package phase");
     }
@@ -84,7 +86,7 @@ final class PacelineJar {
   }
 
   /** Runs any process, which must succeed, and returns its output. */
-  static String succeed(ProcessBuilder command) {
+  public static String succeed(ProcessBuilder command) {
     Result result = finish(command);
     if (result.exitCode() != 0) {
       throw new AssertionError(command.command() + " failed: " + result);
@@ -93,7 +95,7 @@ final class PacelineJar {
   }
 
   /** Runs any process to its end; what takes too long is killed and fails. */
-  static Result finish(ProcessBuilder command) {
+  public static Result finish(ProcessBuilder command) {
     try {
       Path out = Files.createTempFile("paceline-out", ".txt");
       Path err = Files.createTempFile("paceline-err", ".txt");
@@ -124,12 +126,12 @@ final class PacelineJar {
     return new Result(process.exitValue(), text(out), text(err));
   }
 
-  static String text(Path file) throws IOException {
+  public static String text(Path file) throws IOException {
     return text(Files.readAllBytes(file));
   }
 
   /** The output of a command, with the line endings of Unix. */
-  static String text(byte[] output) {
+  public static String text(byte[] output) {
     return new String(output, StandardCharsets.UTF_8).replace("\r\n", "\n");
   }
 }

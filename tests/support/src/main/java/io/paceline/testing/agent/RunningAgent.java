@@ -1,11 +1,10 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.testing.agent;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ChildProcess;
+import io.paceline.testing.Http;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * An agent in a separate process, by default on free loopback ports. Closing it stops the process.
  */
-final class RunningAgent implements AutoCloseable {
+public final class RunningAgent implements AutoCloseable {
   private static final Pattern BANNER =
       Pattern.compile(
           "(\\S+) is up: gossip (\\S+), DNS (\\S+), HTTP ([^\\s,]+)(?:, WAN"
@@ -33,12 +32,13 @@ final class RunningAgent implements AutoCloseable {
   }
 
   /** Started and bound. Output goes to files in the directory. */
-  static RunningAgent start(Path directory, String name, String... options) {
+  public static RunningAgent start(Path directory, String name, String... options) {
     return start(PacelineJar.program(), directory, name, options);
   }
 
   /** Starts an agent with any launch command. */
-  static RunningAgent start(List<String> program, Path directory, String name, String... options) {
+  public static RunningAgent start(
+      List<String> program, Path directory, String name, String... options) {
     List<String> words = new ArrayList<>(program);
     words.addAll(List.of("agent", "--node", name));
     words.addAll(Arrays.asList(options));
@@ -80,61 +80,62 @@ final class RunningAgent implements AutoCloseable {
   }
 
   /** Waits until the agent has the catalog of its cluster; before that, lookups may fail. */
-  RunningAgent awaitReady() {
-    URI readyz = URI.create("http://" + http() + "/readyz");
-    awaitOrKill(
-        process,
-        "/readyz",
-        () -> ((HttpURLConnection) readyz.toURL().openConnection()).getResponseCode() == 200);
+  public RunningAgent awaitReady() {
+    awaitOrKill(process, "/readyz", () -> Http.send("GET", url("/readyz"), "").statusCode() == 200);
     return this;
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
-  String gossip() {
+  public String gossip() {
     return banner.group(2);
   }
 
   /** Host and port. */
-  String[] dns() {
+  public String[] dns() {
     return banner.group(3).split(":");
   }
 
-  String http() {
+  public String http() {
     return banner.group(4);
   }
 
-  String wan() {
+  /** Returns the URL of a path of the HTTP API. */
+  public String url(String path) {
+    return "http://" + http() + path;
+  }
+
+  public String wan() {
     return banner.group("wan");
   }
 
   /** The agent writes its log in the background, so a line may arrive after a response. */
-  void awaitLog(String regex) {
+  public void awaitLog(String regex) {
     Pattern line = Pattern.compile(regex);
     process.await("the log line " + regex, () -> line.matcher(log()).find());
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
   /** What it logged so far. */
-  String log() {
+  public String log() {
     return process.output();
   }
 
   /**
    * Runs a command against this agent. It runs in this JVM, which is much faster than a new one.
    */
-  Result cli(String... words) {
+  public Result cli(String... words) {
     List<String> command = withAddress(words);
     return PacelineJar.IS_NATIVE ? PacelineJar.run(command) : InProcessCommand.run(command);
   }
 
   /** Runs a command against this agent, with the packaged jar in a new process. */
-  Result cliProcess(String... words) {
+  public Result cliProcess(String... words) {
     return PacelineJar.run(withAddress(words));
   }
 
@@ -145,17 +146,17 @@ final class RunningAgent implements AutoCloseable {
   }
 
   /** Sends SIGKILL, so the agent cannot leave. */
-  void kill() {
+  public void kill() {
     process.kill();
   }
 
   /** SIGTERM. */
-  void terminate() {
+  public void terminate() {
     process.terminate();
   }
 
   /** The exit status, once it has ended. */
-  int awaitEnd() {
+  public int awaitEnd() {
     return process.awaitExit();
   }
 

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.applications;
 
 import io.paceline.testing.RealProgram;
 import java.nio.file.Path;
@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The applications in {@code .ci/frameworks}, and the properties that point each at an agent. */
+/** The applications in {@code tests/apps}, and the properties that point each at an agent. */
 enum Framework {
   SPRING_BOOT_3,
   SPRING_BOOT_4,

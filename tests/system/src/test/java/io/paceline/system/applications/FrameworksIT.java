@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.applications;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,4 +1,4 @@
-package io.paceline.applications;
+package io.paceline.system.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,7 +76,7 @@ final class SampleLauncher implements AutoCloseable {
   private SampleProcess springBoot(String app, String starters, int port, List<String> arguments)
       throws IOException {
     Path target = APPS.resolve(app).resolve("target");
-    assertThat(target).as("run tools/applications/build first").exists();
+    assertThat(target).as("run tests/apps/build first").exists();
     String libraries = Files.readString(target.resolve(starters + ".classpath"));
     arguments.addAll(systemProperties("server.address=127.0.0.1", "server.port=" + port));
     arguments.addAll(List.of("-cp", target + "/classes:" + libraries, "app.Application"));

@@ -1,4 +1,4 @@
-package io.paceline.applications;
+package io.paceline.system.applications;
 
 import io.paceline.testing.ChildProcess;
 import java.io.IOException;

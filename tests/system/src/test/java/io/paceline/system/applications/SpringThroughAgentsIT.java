@@ -1,4 +1,4 @@
-package io.paceline.applications;
+package io.paceline.system.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

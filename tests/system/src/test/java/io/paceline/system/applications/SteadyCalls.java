@@ -1,4 +1,4 @@
-package io.paceline.applications;
+package io.paceline.system.applications;
 
 import java.io.IOException;
 import java.util.List;

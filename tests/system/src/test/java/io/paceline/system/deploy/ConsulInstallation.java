@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import static org.awaitility.Awaitility.await;
 

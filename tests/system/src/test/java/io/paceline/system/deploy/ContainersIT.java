@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.DockerEngine;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
+import io.paceline.testing.agent.Dig;
+import io.paceline.testing.agent.JvmOnly;
+import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testkit.PacelineContainer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +41,7 @@ import org.xbill.DNS.Type;
 @JvmOnly
 class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Repository.ROOT;
 
   /** The agent must run within this limit without JVM options. */
   private static final long MEMORY_BYTES = 96 << 20;

@@ -1,6 +1,8 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import io.paceline.testing.MarkdownPage;
+import io.paceline.testing.Repository;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -18,7 +20,8 @@ record HostPackages(Path folder, String version) {
   /** Builds the same code, with a suffix after its version. */
   static HostPackages build(Path clone, String suffix) throws IOException {
     Path jar = Files.createDirectories(clone.resolve("sidecar/target")).resolve("paceline.jar");
-    Files.createSymbolicLink(clone.resolve("deploy"), Path.of("../deploy").toRealPath());
+    Files.createSymbolicLink(
+        clone.resolve("deploy"), Repository.ROOT.resolve("deploy").toRealPath());
     try (FileSystem zip = FileSystems.newFileSystem(Files.copy(PacelineJar.path(), jar))) {
       Path manifest = zip.getPath("META-INF/MANIFEST.MF");
       Files.writeString(

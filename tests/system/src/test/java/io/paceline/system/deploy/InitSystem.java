@@ -1,8 +1,9 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

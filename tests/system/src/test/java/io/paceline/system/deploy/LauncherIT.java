@@ -1,17 +1,24 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
-import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Nsupdate;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import io.paceline.testing.TestCa;
+import io.paceline.testing.agent.CheckedApplication;
+import io.paceline.testing.agent.Dig;
+import io.paceline.testing.agent.JvmOnly;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +49,7 @@ class LauncherIT {
     }
     RealProgram.STRIP.path();
     Path folder = directory.resolve("paceline");
-    Path script = Path.of("..", "deploy", "launcher", "build").toAbsolutePath();
+    Path script = Repository.ROOT.resolve("deploy/launcher/build");
     ProcessBuilder build =
         new ProcessBuilder(script.toString(), PacelineJar.path().toString(), folder.toString());
     build.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -160,7 +167,7 @@ class LauncherIT {
         RunningAgent.start(launcher, directory, "u", "--dns-update-key-file", keys.toString())) {
       int port = Integer.parseInt(agent.dns()[1]);
       Files.writeString(keys, "key web {");
-      assertThat(HttpExchange.ask(agent.http(), "PUT /v1/agent/reload", "").content().getAsString())
+      assertThat(Http.send("PUT", agent.url("/v1/agent/reload"), "").body())
           .contains("the file ends inside a key");
       assertThat(old.send(port, add)).isEmpty();
       assertThat(new Dig().answer(agent, "web.service.consul", "SRV"))
@@ -203,7 +210,7 @@ class LauncherIT {
 
   @Test
   void checks_by_tls_and_udp() throws Exception {
-    try (CheckedApplication shop = new CheckedApplication(directory);
+    try (CheckedApplication shop = new CheckedApplication();
         RunningAgent agent = RunningAgent.start(launcher, directory, "checking")) {
       shop.register(agent, "200ms");
       shop.awaitPassing(agent);
@@ -254,7 +261,9 @@ class LauncherIT {
     Result built =
         PacelineJar.finish(
             new ProcessBuilder(
-                "../deploy/tarball/build", directory + "/paceline", directory.toString()));
+                Repository.ROOT + "/deploy/tarball/build",
+                directory + "/paceline",
+                directory.toString()));
     assertThat(built.exitCode()).as(built.err()).isZero();
     try (InitSystem host = InitSystem.boot(directory, "tarball")) {
       host.copy(Path.of(built.out().strip()), "/opt/paceline.gz");
@@ -285,7 +294,10 @@ class LauncherIT {
   private static Path debianPackage() {
     RealProgram.DPKG_SHLIBDEPS.path();
     ProcessBuilder build =
-        new ProcessBuilder("../deploy/debian/build", directory + "/paceline", directory.toString());
+        new ProcessBuilder(
+            Repository.ROOT + "/deploy/debian/build",
+            directory + "/paceline",
+            directory.toString());
     build.environment().put("DPKG_DEB_COMPRESSOR_TYPE", "none"); // xz is slow
     Result result = PacelineJar.finish(build);
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -303,6 +315,6 @@ class LauncherIT {
   }
 
   private static String debug(RunningAgent agent, String what) throws IOException {
-    return HttpExchange.ask(agent.http(), "GET /debug/" + what, "").content().getAsString();
+    return Http.get(agent.url("/debug/" + what));
   }
 }

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.Extended;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -216,7 +217,9 @@ final class ProductionHostsIT {
     assertThat(hosts.get(1).sh(commands("use-tokens", "Encrypt the connection").get(0)))
         .contains("web-3");
 
-    server.copy(Path.of("../deploy/monitoring/alerts.yaml"), "/srv/deploy/monitoring/alerts.yaml");
+    server.copy(
+        Repository.ROOT.resolve("deploy/monitoring/alerts.yaml"),
+        "/srv/deploy/monitoring/alerts.yaml");
     server.sh(commands("monitor", "Add the alerts").get(0));
     server.write(
         "/etc/prometheus/prometheus.yml",

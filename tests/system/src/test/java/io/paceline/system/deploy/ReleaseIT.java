@@ -1,4 +1,4 @@
-package io.paceline.examples;
+package io.paceline.system.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.paceline.testing.DockerEngine;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +132,7 @@ class ReleaseIT {
 
   @Test
   void the_project_of_the_tutorial_runs_with_the_bundle() throws IOException {
-    run(".ci/consumers/repository $WORK/repository; rm -r $WORK/repository/io/paceline");
+    run("tests/apps/repository $WORK/repository; rm -r $WORK/repository/io/paceline");
     unpackBundle("repository");
     run(
         """

@@ -1,10 +1,12 @@
-package io.paceline.sidecar.e2e;
+package io.paceline.system.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.Interop;
+import io.paceline.testing.Repository;
 import io.paceline.testing.TestCa;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,8 @@ class SystemdIT {
   private InitSystem bootWithUnit() throws IOException {
     InitSystem system = InitSystem.boot(directory, "unit");
     system.copy(
-        Path.of("../deploy/systemd/paceline.service"), "/etc/systemd/system/paceline.service");
+        Repository.ROOT.resolve("deploy/systemd/paceline.service"),
+        "/etc/systemd/system/paceline.service");
     if (PacelineJar.IS_NATIVE) {
       system.copy(Path.of(PacelineJar.program().get(0)), "/opt/paceline/bin/paceline");
     } else {

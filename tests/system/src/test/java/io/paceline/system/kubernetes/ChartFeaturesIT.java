@@ -1,7 +1,7 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
-import static io.paceline.tools.kubernetes.LocalKubernetes.UPGRADE;
-import static io.paceline.tools.kubernetes.LocalKubernetes.patiently;
+import static io.paceline.system.kubernetes.LocalKubernetes.UPGRADE;
+import static io.paceline.system.kubernetes.LocalKubernetes.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Extended;

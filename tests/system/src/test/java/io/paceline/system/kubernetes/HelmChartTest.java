@@ -1,4 +1,4 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

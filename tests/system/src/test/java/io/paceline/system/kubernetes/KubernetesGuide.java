@@ -1,4 +1,4 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.MarkdownPage.Block;

@@ -1,16 +1,16 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
-import static io.paceline.tools.kubernetes.LocalKubernetes.FAMILY;
-import static io.paceline.tools.kubernetes.LocalKubernetes.NODES;
-import static io.paceline.tools.kubernetes.LocalKubernetes.patiently;
+import static io.paceline.system.kubernetes.LocalKubernetes.FAMILY;
+import static io.paceline.system.kubernetes.LocalKubernetes.NODES;
+import static io.paceline.system.kubernetes.LocalKubernetes.patiently;
 import static java.lang.System.currentTimeMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
+import io.paceline.system.kubernetes.TimedOutput.Line;
+import io.paceline.system.kubernetes.WebTraffic.Sample;
 import io.paceline.testing.Extended;
-import io.paceline.tools.kubernetes.TimedOutput.Line;
-import io.paceline.tools.kubernetes.WebTraffic.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -135,7 +135,7 @@ final class LocalKubernetes implements AutoCloseable {
 
   private ProcessBuilder command(String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
-    words.add(0, PROJECT.resolve("tools/kubernetes/cluster").toString());
+    words.add(0, PROJECT.resolve("tests/system/kubernetes/cluster").toString());
     ProcessBuilder command = new ProcessBuilder(words).directory(folder.toFile());
     command.environment().putAll(environment);
     return command;

@@ -1,4 +1,4 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

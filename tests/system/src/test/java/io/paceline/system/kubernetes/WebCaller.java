@@ -1,4 +1,4 @@
-package io.paceline.tools.kubernetes;
+package io.paceline.system.kubernetes;
 
 import java.io.IOException;
 import java.net.InetAddress;
