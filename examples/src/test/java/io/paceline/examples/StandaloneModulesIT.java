@@ -91,7 +91,9 @@ class StandaloneModulesIT {
             .map(Edge::of)
             .toList();
     Set<String> jars = new TreeSet<>();
-    follow(graph.stream().filter(e -> e.to.equals(module)).findFirst().orElseThrow(), graph, jars);
+    String artifact = "paceline-" + module;
+    follow(
+        graph.stream().filter(e -> e.to.equals(artifact)).findFirst().orElseThrow(), graph, jars);
     return jars;
   }
 
