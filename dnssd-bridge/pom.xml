@@ -105,12 +105,6 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- For io.paceline.testing.TestCa. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-pkitesting</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>com.tngtech.archunit</groupId>
           <artifactId>archunit-junit6</artifactId>
           <scope>test</scope>

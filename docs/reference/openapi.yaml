@@ -113,38 +113,6 @@ paths:
         '500': {$ref: '#/components/responses/NotCurrent'}
         default: {$ref: '#/components/responses/Error'}
 
-  /v1/paceline/targets:
-    get:
-      operationId: listPrometheusTargets
-      tags: [Services]
-      summary: List instances as targets for Prometheus
-      description: The format is that of `http_sd_configs`. Instances without a port are omitted.
-      security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
-      parameters:
-        - $ref: '#/components/parameters/Services'
-        - name: passing
-          in: query
-          description: Omit instances that have a warning or are critical.
-          schema: {type: boolean, default: false}
-        - $ref: '#/components/parameters/Tags'
-        - $ref: '#/components/parameters/Datacenter'
-        - $ref: '#/components/parameters/NodeMeta'
-        - $ref: '#/components/parameters/Consistent'
-        - $ref: '#/components/parameters/MaxStale'
-      responses:
-        '200':
-          description: One group for each instance.
-          headers:
-            X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
-            X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}
-          content:
-            application/json:
-              schema: {type: array, items: {$ref: '#/components/schemas/TargetGroup'}}
-        '400': {$ref: '#/components/responses/Invalid'}
-        '403': {$ref: '#/components/responses/Forbidden'}
-        '500': {$ref: '#/components/responses/NotCurrent'}
-        default: {$ref: '#/components/responses/Error'}
-
   /v1/paceline/changes:
     get:
       operationId: followChanges
@@ -646,21 +614,6 @@ components:
         Zone: {type: string, description: "The failure domain, if the instance has one."}
         WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
         DrainingUntil: {type: string, format: date-time, description: When the drain of the instance ends.}
-
-    TargetGroup:
-      type: object
-      required: [targets, labels]
-      properties:
-        targets:
-          type: array
-          description: The instance as `HOST:PORT`.
-          items: {type: string}
-        labels:
-          type: object
-          description: |
-            Labels with the names of `consul_sd_configs`: `__meta_consul_` followed by `dc`, `node`,
-            `address`, `service`, `service_id`, `health`, `tags`, `metadata_KEY` or `service_metadata_KEY`.
-          additionalProperties: {type: string}
 
     Acknowledgements:
       type: object

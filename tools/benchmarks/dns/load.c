@@ -2,10 +2,10 @@
  * Queries a DNS server at saturation or at a fixed rate, and reports the cost of a response: the CPU time of its
  * processes (/proc/PID/stat, user and system) divided by the responses received.
  *
- *   load PORT NAMES SECONDS [-p PID,PID] [-r RATE] [-w WINDOW] [-t CONNECTIONS [-s]] [-e EDNS]
+ *   load PORT NAMES SECONDS [-p PID,PID] [-r RATE] [-w WINDOW] [-t CONNECTIONS] [-e EDNS]
  *
  * NAMES is a file with one name per line, queried in turn for SRV. Without -r, WINDOW queries are always in flight. With -t
- * they are pipelined over that many TCP connections, with -s over TLS.
+ * they are pipelined over that many TCP connections.
  * Prints one line: answers per second, µs of the server's CPU per answer,
  * median and 99th percentile of the time to an answer in µs, lost queries, mean bytes of an answer, mean answer records.
  */
@@ -14,7 +14,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
-#include <openssl/ssl.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,14 +25,13 @@
 enum { BATCH = 32, ANSWER_BYTES = 65537, IDS = 65536, SOCKETS = 64, TIMES = 100000, WARM_SECONDS = 1 };
 
 struct query { int length; unsigned char bytes[300]; };
-struct link { int fd; SSL *tls; int under_way; long heard; int filled; unsigned char *in; uint16_t next_id; int64_t *sent_at; };
+struct link { int fd; int under_way; long heard; int filled; unsigned char *in; uint16_t next_id; int64_t *sent_at; };
 
 static struct query *queries;
 static int query_count, next_query, edns;
 static struct link links[SOCKETS];
 static int link_count = 8;
 static int tcp, measuring;
-static SSL_CTX *tls;
 static long answered, lost, answer_bytes, answer_records, bad;
 static long times[TIMES + 1]; /* histogram of response times in µs */
 
@@ -94,12 +92,6 @@ static void open_links(int port) {
     if (!tcp) setsockopt(l->fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
     if (connect(l->fd, (struct sockaddr *)&at, sizeof at) != 0) die("connect");
     if (tcp) setsockopt(l->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    if (tls) {
-      l->tls = SSL_new(tls);
-      SSL_set_fd(l->tls, l->fd);
-      SSL_set_read_ahead(l->tls, 1);
-      if (SSL_connect(l->tls) != 1) die("handshake");
-    }
     fcntl(l->fd, F_SETFL, O_NONBLOCK);
     l->in = malloc(4 * ANSWER_BYTES);
     l->sent_at = calloc(IDS, sizeof *l->sent_at);
@@ -170,7 +162,7 @@ static void send_tcp(struct link *l, int count) {
     length += 2 + q->length;
   }
   for (int sent = 0; sent < length;) { /* the window is far smaller than the socket's buffer */
-    int n = tls ? SSL_write(l->tls, data + sent, length - sent) : send(l->fd, data + sent, length - sent, MSG_NOSIGNAL);
+    int n = send(l->fd, data + sent, length - sent, MSG_NOSIGNAL);
     if (n < 0 && errno != EAGAIN) die("send");
     sent += n > 0 ? n : 0;
   }
@@ -178,7 +170,7 @@ static void send_tcp(struct link *l, int count) {
 
 static void receive_tcp(struct link *l) {
   int room = 4 * ANSWER_BYTES - l->filled;
-  int n = tls ? SSL_read(l->tls, l->in + l->filled, room) : recv(l->fd, l->in + l->filled, room, MSG_DONTWAIT);
+  int n = recv(l->fd, l->in + l->filled, room, MSG_DONTWAIT);
   if (n == 0) {
     fprintf(stderr, "the server closed a connection\n");
     exit(1);
@@ -261,19 +253,18 @@ int main(int argc, char **argv) {
   const char *pids = "";
   long rate = 0;
   int window = 256, option;
-  while ((option = getopt(argc, argv, "p:r:w:t:se:")) != -1) {
+  while ((option = getopt(argc, argv, "p:r:w:t:e:")) != -1) {
     switch (option) {
       case 'p': pids = optarg; break;
       case 'r': rate = atol(optarg); break;
       case 'w': window = atoi(optarg); break;
       case 't': tcp = 1; link_count = atoi(optarg); break;
-      case 's': tls = SSL_CTX_new(TLS_client_method()); break;
       case 'e': edns = atoi(optarg); break;
       default: return 2;
     }
   }
   if (argc - optind != 3 || link_count > SOCKETS) {
-    fprintf(stderr, "usage: load PORT NAMES SECONDS [-p PIDS] [-r RATE] [-w WINDOW] [-t CONNECTIONS [-s]] [-e EDNS]\n");
+    fprintf(stderr, "usage: load PORT NAMES SECONDS [-p PIDS] [-r RATE] [-w WINDOW] [-t CONNECTIONS] [-e EDNS]\n");
     return 2;
   }
   read_names(argv[optind + 1]);

@@ -1,5 +1,5 @@
 # The servers that are measured, one function each, all with the same names: start_NAME PORT starts the server on core 0 and
-# sets pids. A function returns 1 if its server is not installed. Paceline and unbound serve TLS on PORT + 1.
+# sets pids. A function returns 1 if its server is not installed.
 # Sourced by run, which sets dir, jar and the like.
 
 server=(taskset -c 0)
@@ -111,10 +111,6 @@ server:
   port: $1
   num-threads: 1
   incoming-num-tcp: 200
-  interface: 127.0.0.1@$(($1 + 1))
-  tls-port: $(($1 + 1))
-  tls-service-pem: "$dir/tls.pem"
-  tls-service-key: "$dir/tls.key"
   username: ""
   chroot: ""
   pidfile: ""
@@ -162,7 +158,7 @@ CONF
 }
 
 start_paceline() {
-  start_jar "$1" "$root" "$jar" --dns-tls "127.0.0.1:$(($1 + 1))" --dns-tls-cert-file "$dir/tls.pem" --dns-tls-key-file "$dir/tls.key"
+  start_jar "$1" "$root" "$jar"
 }
 
 start_baseline() {
@@ -173,10 +169,10 @@ start_native() {
   [ -x "${jar%.jar}" ] && start_agent "$1" "${jar%.jar}" agent
 }
 
-# start_jar PORT CHECKOUT JAR OPTION…
+# start_jar PORT CHECKOUT JAR
 start_jar() {
   # shellcheck disable=SC2086 # java_options are words
-  start_agent "$1" "$java" "@$2/deploy/launcher/jvm.options" $java_options -jar "$3" agent "${@:4}"
+  start_agent "$1" "$java" "@$2/deploy/launcher/jvm.options" $java_options -jar "$3" agent
 }
 
 # start_agent PORT COMMAND…: an agent, and beside it the members that own the services and change them.

@@ -222,7 +222,7 @@ public final class Paceline implements AutoCloseable {
             ListenException.Protocol.DNS,
             config.bind(),
             ports,
-            address -> DnsServer.start(own.bind(address).build(), catalog, registry())));
+            address -> DnsServer.start(own.bind(address).build(), catalog)));
   }
 
   /**
@@ -639,21 +639,6 @@ public final class Paceline implements AutoCloseable {
       return dns("127.0.0.1:" + Arguments.uint16("DNS port", port));
     }
 
-    /** Also serves DNS over TLS at this address. The default port is 853. */
-    public Builder dnsTls(String address) {
-      return set(Settings.DNS_TLS, address);
-    }
-
-    /** Sets the PEM file with the certificate chain for {@link #dnsTls}. */
-    public Builder dnsTlsCertFile(Path file) {
-      return set(Settings.DNS_TLS_CERT_FILE, file);
-    }
-
-    /** Sets the PEM file with the private key for {@link #dnsTls}. */
-    public Builder dnsTlsKeyFile(Path file) {
-      return set(Settings.DNS_TLS_KEY_FILE, file);
-    }
-
     /** Sets the domains that the DNS server answers for. Default: {@code consul}. */
     public Builder dnsDomain(String... domains) {
       return set(Settings.DNS_DOMAIN, List.of(domains));
@@ -698,19 +683,6 @@ public final class Paceline implements AutoCloseable {
      */
     public Builder dnsRecursor(String... servers) {
       return set(Settings.DNS_RECURSOR, List.of(servers));
-    }
-
-    /** Accepts DNS UPDATE with the TSIG keys in these files from {@code tsig-keygen}. */
-    public Builder dnsUpdateKeyFile(Path... files) {
-      return set(Settings.DNS_UPDATE_KEY_FILE, List.of(files));
-    }
-
-    /**
-     * Sets the lease of a DNS UPDATE that requests none; zero means that it never expires. Default:
-     * 2 hours.
-     */
-    public Builder dnsUpdateLease(Duration lease) {
-      return set(Settings.DNS_UPDATE_LEASE, lease);
     }
 
     /** Limits the records of one type in a response; 0 means no limit. Default: 100. */

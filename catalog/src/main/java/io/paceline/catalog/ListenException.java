@@ -23,8 +23,6 @@ public final class ListenException extends BindException {
     HTTP,
     /** The port for other datacenters. */
     WAN,
-    /** The port of DNS over TLS. */
-    DNS_OVER_TLS,
     /** The agent's port for metrics and probes. */
     METRICS
   }
@@ -40,7 +38,6 @@ public final class ListenException extends BindException {
                 switch (protocol) {
                   case GOSSIP -> "gossip";
                   case METRICS -> "metrics";
-                  case DNS_OVER_TLS -> "DNS over TLS";
                   default -> protocol;
                 },
                 DisplayText.of(address),

@@ -22,13 +22,9 @@ public abstract class DnsStatistics {
         counters.truncated.sum(),
         counters.rateLimited.sum(),
         counters.forwarded.sum(),
-        counters.updates.sum(),
-        counters.updatesRejected.sum(),
         counters.stale.sum(),
         counters.failures.sum(),
         counters.sendsFailed.sum(),
-        counters.tlsHandshakes.sum(),
-        counters.tlsHandshakesFailed.sum(),
         counters.connections.sum(),
         counters.connectionsRejected.sum(),
         counters.connectionsEvicted.sum(),
@@ -38,7 +34,7 @@ public abstract class DnsStatistics {
   /** Returns the number of messages received over UDP. */
   public abstract long udpQueries();
 
-  /** Returns the number of messages received over TCP, with or without TLS. */
+  /** Returns the number of messages received over TCP. */
   public abstract long tcpQueries();
 
   /** Returns the number of responses built from cached records. */
@@ -70,12 +66,6 @@ public abstract class DnsStatistics {
   /** Returns the number of queries forwarded to recursors. */
   public abstract long forwarded();
 
-  /** Returns the number of updates that were applied. */
-  public abstract long updates();
-
-  /** Returns the number of updates and signed queries that a server with update keys rejected. */
-  public abstract long updatesRejected();
-
   /**
    * Returns the number of responses that were marked as stale, or were SERVFAIL, because the
    * catalog was not current.
@@ -94,13 +84,7 @@ public abstract class DnsStatistics {
    */
   public abstract long sendsFailed();
 
-  /** Returns the number of completed TLS handshakes, full or resumed. */
-  public abstract long tlsHandshakes();
-
-  /** Returns the number of TLS handshakes that were invalid, abandoned or too slow. */
-  public abstract long tlsHandshakesFailed();
-
-  /** Returns the number of accepted TCP connections, with or without TLS. */
+  /** Returns the number of accepted TCP connections. */
   public abstract long connections();
 
   /**

@@ -125,4 +125,12 @@ class DigTest {
     assertThat(dig("web.service.consul", "A", "+subnet=192.0.2.0/24"))
         .contains("CLIENT-SUBNET: 192.0.2.0/24/0");
   }
+
+  @Test
+  void many_queries_share_one_tcp_connection() throws Exception {
+    assertThat(dig("+tcp", "+keepopen", "web.service.consul", "A", "six.service.consul", "AAAA"))
+        .contains("10.0.0.5", "2001:db8::6");
+    assertThat(server.statistics().connections()).isEqualTo(1);
+    assertThat(server.statistics().tcpQueries()).isEqualTo(2);
+  }
 }

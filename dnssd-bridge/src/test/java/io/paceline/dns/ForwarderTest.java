@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
-import io.paceline.testing.TestCa;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.File;
 import java.io.IOException;
@@ -44,19 +42,12 @@ class ForwarderTest {
 
   @TempDir Path folder;
 
-  private TestCa ca;
   private DnsServer server;
 
   @BeforeEach
   void startServer() throws IOException {
-    ca = new TestCa(folder, "ca");
-    TestCa.Issued files = ca.issue("dns.example");
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    DnsConfig config =
-        DnsConfig.builder()
-            .bind(anyPort)
-            .tls(DnsTlsConfig.builder(files.certificate(), files.key()).bind(anyPort).build())
-            .build();
+    DnsConfig config = DnsConfig.builder().bind(anyPort).build();
     FakeSource catalog = ConsulVectorCatalog.load();
     for (int i = 0; i < 500; i++) {
       String address = "10.2." + i / 200 + "." + (1 + i % 200);
@@ -127,20 +118,6 @@ class ForwarderTest {
   void unbound_resolves_the_domain_as_a_stub_zone() throws Exception {
     startUnbound(example("unbound"));
     assertForwards();
-  }
-
-  @Test
-  void unbound_resolves_the_domain_over_tls_and_reuses_its_connection() throws Exception {
-    int tlsPort = server.tlsAddress().orElseThrow().getPort();
-    startUnbound(
-        example("unbound with TLS")
-                .replace("10.0.0.1@853", "127.0.0.1@" + tlsPort)
-                .replace("/etc/unbound/ca.pem", ca.file().toString())
-            + "server:\n  do-not-query-localhost: no\n");
-    assertForwards();
-    DnsStatistics counted = server.statistics();
-    assertThat(counted.udpQueries()).isZero();
-    assertThat(counted.tlsHandshakes()).isBetween(1L, counted.tcpQueries() / 2);
   }
 
   private void startUnbound(String example) throws IOException {

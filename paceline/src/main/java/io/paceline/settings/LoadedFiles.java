@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The files of tokens, DNS update keys and certificates that settings have named. Each follows its
- * changes by itself. This list lets the agent reload them at once, and watch the dates of
- * certificates. Thread-safe.
+ * The files of tokens and certificates that settings have named. Each follows its changes by
+ * itself. This list lets the agent reload them at once, and watch the dates of certificates.
+ * Thread-safe.
  */
 public final class LoadedFiles {
   private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
@@ -90,9 +90,7 @@ public final class LoadedFiles {
     return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
   }
 
-  /**
-   * Returns the TLS files by their use: {@code consul}, {@code dns}, {@code http} or {@code wan}.
-   */
+  /** Returns the TLS files by their use: {@code consul}, {@code http} or {@code wan}. */
   public Map<String, PemTls> certificates() {
     return certificates;
   }

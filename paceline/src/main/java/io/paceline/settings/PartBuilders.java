@@ -7,13 +7,11 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
-import io.paceline.dns.config.UpdateConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.wan.WanConfig;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.List;
 
 /** The builders of a member's parts, while the settings are applied to them. Not thread-safe. */
@@ -23,7 +21,6 @@ final class PartBuilders {
   final DnsConfig.Builder dns = DnsConfig.builder();
   final TtlConfig.Builder ttls = TtlConfig.builder();
   final ResponseConfig.Builder responses = ResponseConfig.builder();
-  final UpdateConfig.Builder updates = UpdateConfig.builder();
   final ClientLimits.Builder clientLimits = ClientLimits.builder();
   final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
 
@@ -33,14 +30,6 @@ final class PartBuilders {
 
   void domains(List<String> domains) {
     dns.domain(domains.get(0)).alternativeDomains(domains.subList(1, domains.size()));
-  }
-
-  void updateLease(Duration lease) {
-    if (lease.isZero()) {
-      updates.noDefaultLease();
-    } else {
-      updates.defaultLease(lease);
-    }
   }
 
   /** Resolves the names once, so that a mistyped one is found at the start. */
@@ -60,9 +49,6 @@ final class PartBuilders {
 
   /** Returns the DNS server's builder, with the groups of settings put into it. */
   DnsConfig.Builder completeDns() {
-    return dns.ttls(ttls.build())
-        .responses(responses.build())
-        .updates(updates.build())
-        .clientLimits(clientLimits.build());
+    return dns.ttls(ttls.build()).responses(responses.build()).clientLimits(clientLimits.build());
   }
 }

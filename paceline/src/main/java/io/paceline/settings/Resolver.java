@@ -15,9 +15,7 @@ import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.dns.config.UpdateConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
@@ -25,7 +23,6 @@ import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.TlsFiles;
-import io.paceline.secrets.UpdateKeyFile;
 import io.paceline.seeds.SeedSyntax;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -332,21 +329,6 @@ public final class Resolver {
         && consul.filter(Resolver::refusesStale).isPresent()) {
       builders.dns.allowStale(false);
     }
-    if (values.hasAllOrNone(
-        Settings.DNS_TLS, Settings.DNS_TLS_CERT_FILE, Settings.DNS_TLS_KEY_FILE)) {
-      builders.dns.tls(dnsOverTls());
-    }
-    List<Path> keyFiles = values.list(Settings.DNS_UPDATE_KEY_FILE);
-    if (!keyFiles.isEmpty()) {
-      builders.updates.keySource(
-          values
-              .files()
-              .follow(
-                  Settings.DNS_UPDATE_KEY_FILE,
-                  "the DNS update keys",
-                  () -> UpdateKeyFile.read(keyFiles),
-                  keys -> UpdateConfig.builder().keys(keys).build().keys()));
-    }
     return Optional.of(apply(custom.dns, builders.completeDns()).build());
   }
 
@@ -358,16 +340,6 @@ public final class Resolver {
   private static boolean refusesStale(AgentlessConfig consul) {
     return consul.source() == ServiceSource.CONSUL
         && consul.reads().consistency() != ReadConsistency.STALE;
-  }
-
-  private DnsTlsConfig dnsOverTls() throws IOException {
-    InetSocketAddress address =
-        values.localAddress(
-            Settings.DNS_TLS, required(Settings.DNS_TLS), DnsTlsConfig.DEFAULT_PORT);
-    TlsFiles files =
-        new TlsFiles(required(Settings.DNS_TLS_CERT_FILE), required(Settings.DNS_TLS_KEY_FILE));
-    values.files().certificates().put("dns", files.read());
-    return DnsTlsConfig.builder(files.certificate(), files.key()).bind(address).build();
   }
 
   private Optional<MdnsConfig> mdns() throws IOException {

@@ -200,20 +200,6 @@ public final class Settings {
               (to, address) ->
                   to.dns.bind(LocalAddress.parse(address, LocalAddress.loopback(DNS_PORT))));
 
-  public static final Setting<String> DNS_TLS =
-      dns("dns-tls", ADDRESS, "address for DNS over TLS")
-          .details(
-              "The default port is 853. It requires --dns-tls-cert-file and --dns-tls-key-file.")
-          .byDefault("off");
-
-  public static final Setting<Path> DNS_TLS_CERT_FILE =
-      dns("dns-tls-cert-file", FILE, "certificate chain for DNS over TLS, in PEM format")
-          .details("The member reloads the file when it changes.");
-
-  public static final Setting<Path> DNS_TLS_KEY_FILE =
-      dns("dns-tls-key-file", FILE, "private key of --dns-tls-cert-file, in PEM format")
-          .details("The file must have mode 0600.");
-
   public static final Setting<List<String>> DNS_DOMAIN =
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
           .details("Further domains get the same answers as the first, like Consul's 'alt_domain'.")
@@ -263,23 +249,6 @@ public final class Settings {
       dns("dns-recursor", list("HOST[:PORT]"), "DNS servers that get the queries for other domains")
           .details("Without a recursor, the member refuses such queries.")
           .sets(PartBuilders::recursors);
-
-  public static final Setting<List<Path>> DNS_UPDATE_KEY_FILE =
-      dns(
-              "dns-update-key-file",
-              list("FILE", ",", Path::of),
-              "file of TSIG keys whose holders may register services by DNS UPDATE")
-          .details("'tsig-keygen' writes such a file. It must have mode 0600.");
-
-  public static final Setting<Duration> DNS_UPDATE_LEASE =
-      dns(
-              "dns-update-lease",
-              TIME,
-              "how long a registration by DNS UPDATE lasts if it requests no lease")
-          .details("With '0', it does not expire.")
-          .byDefault("2h")
-          .needs(DNS_UPDATE_KEY_FILE)
-          .sets(PartBuilders::updateLease);
 
   public static final Setting<Integer> DNS_RECORD_LIMIT =
       dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")

@@ -75,7 +75,6 @@ class MemberServiceSourceTest {
   @Test
   void lists_of_paceline_show_consul_only_on_request() {
     assertThat(send("/v1/agent/services").join().body().utf8()).isEqualTo("{}");
-    assertThat(send("/v1/paceline/targets").join().body().utf8()).isEqualTo("[]");
     assertThat(send("/v1/paceline/services").join().body().utf8()).isEqualTo("[]");
     assertThat(send("/v1/paceline/services?service=consul").join().body().utf8())
         .contains("consul");

@@ -88,7 +88,6 @@ final class NodeFactory {
     return switch (protocol) {
       case WAN -> Settings.WAN_BIND;
       case DNS -> Settings.DNS;
-      case DNS_OVER_TLS -> Settings.DNS_TLS;
       case GOSSIP, HTTP, METRICS -> Settings.BIND; // a node has no HTTP port
     };
   }

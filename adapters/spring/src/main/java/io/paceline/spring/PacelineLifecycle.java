@@ -187,7 +187,7 @@ public final class PacelineLifecycle
     stopped = true;
     current = null;
     if (paceline != null) {
-      // What came by multicast DNS or DNS UPDATE cannot be registered as the application's own.
+      // What came by multicast DNS cannot be registered as the application's own.
       OriginRegistry own = new OriginRegistry(paceline.registry(), Origin.Kind.JAVA);
       lastServices =
           own.instances().stream()

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * How a registration has reached its member (rule R8). Only the member sets it. It stays in the
  * member's registry and data directory.
  *
- * <p>Other members must know three kinds, so an instance of those carries the meta key {@value
+ * <p>Other members must know two kinds, so an instance of those carries the meta key {@value
  * #META}. The registry sets that key, and rejects it from any caller.
  *
  * @param name the name of an HTTP token, or the UID of a pod; empty for all others
@@ -28,8 +28,6 @@ public record Origin(Kind kind, String name) {
     FILE(null),
     /** A Kubernetes pod. Another agent may copy its instance when its member fails. */
     POD("pod"),
-    /** A DNS update. Every member serves the instance's records as they were sent. */
-    DNS_UPDATE("dns-update"),
     /**
      * An import from multicast DNS. The instance runs on another host, so it outlives its member.
      */
@@ -83,7 +81,6 @@ public record Origin(Kind kind, String name) {
       case HTTP -> name.isEmpty() ? "HTTP without a token" : "HTTP with token " + name;
       case FILE -> "a service file";
       case POD -> "pod " + name;
-      case DNS_UPDATE -> "DNS UPDATE";
       case MDNS -> "multicast DNS";
     };
   }

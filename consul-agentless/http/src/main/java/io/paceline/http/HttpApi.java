@@ -18,7 +18,6 @@ import io.paceline.http.blocking.Watchers;
 import io.paceline.http.catalog.CatalogApi;
 import io.paceline.http.catalog.FederatedReads;
 import io.paceline.http.catalog.PacelineApi;
-import io.paceline.http.catalog.PrometheusTargetsApi;
 import io.paceline.http.changes.ChangesApi;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.cluster.ClusterApi;
@@ -257,8 +256,6 @@ public final class HttpApi implements HttpHandler {
           (path, right, read) -> federated.apply(read),
           new HealthApi(agent, blocking, watchers)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
-
-      new PrometheusTargetsApi(agent).addTo(routes);
 
       if (passThrough.isEmpty() || !passThrough.get().takesCatalogWrites()) {
         new CatalogWriteApi(agent).addTo(routes);

@@ -51,12 +51,11 @@ final class HealthResponseTest {
     String entry =
         """
         [{"Node":{"Node":"n","Meta":%s},
-          "Service":{"ID":"i","Service":"s","Meta":{"paceline-origin":"dns-update"}}}]\
+          "Service":{"ID":"i","Service":"s","Meta":{"paceline-origin":"pod"}}}]\
         """;
     String ofMember = "{\"agentless\":\"paceline\",\"member\":\"a\"}";
 
-    assertThat(parse(entry.formatted(ofMember)).get(0).instance())
-        .matches(Origin.Kind.DNS_UPDATE::marks);
+    assertThat(parse(entry.formatted(ofMember)).get(0).instance()).matches(Origin.Kind.POD::marks);
     assertThat(parse(entry.formatted("{}")).get(0).instance().meta()).isEmpty();
   }
 

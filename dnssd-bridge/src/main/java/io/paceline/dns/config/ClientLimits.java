@@ -58,13 +58,12 @@ public abstract class ClientLimits {
 
   abstract OptionalInt configuredPerAddressMax();
 
-  static int connectionsForHeap() {
+  private static int connectionsForHeap() {
     return (int)
         Math.max(64, Math.min(4_096, HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION));
   }
 
-  /** Validates the limits that connections with and without TLS have in common. */
-  static void requireValid(Duration idleTimeout, int connectionsMax) {
+  private static void requireValid(Duration idleTimeout, int connectionsMax) {
     Arguments.require(
         idleTimeout.compareTo(Duration.ofHours(1)) <= 0
             && idleTimeout.compareTo(Duration.ofMillis(1)) >= 0,

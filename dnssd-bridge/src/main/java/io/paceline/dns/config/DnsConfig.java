@@ -50,7 +50,6 @@ public abstract class DnsConfig {
         .selection(SelectionPolicy.DEFAULT)
         .roundTrips(member -> RoundTrips.UNKNOWN)
         .recursors(RecursorConfig.builder().build())
-        .updates(UpdateConfig.builder().build())
         .clientLimits(ClientLimits.builder().build());
   }
 
@@ -60,10 +59,7 @@ public abstract class DnsConfig {
   /** Returns the listen address, for UDP and TCP. */
   public abstract InetSocketAddress bind();
 
-  /** Returns the settings of DNS over TLS, if it is served. */
-  public abstract Optional<DnsTlsConfig> tls();
-
-  /** Returns the number of threads that handle queries. DNS over TLS has the same number again. */
+  /** Returns the number of threads that handle queries. */
   public abstract int eventLoops();
 
   /** Returns the zone with Consul's names. */
@@ -111,9 +107,6 @@ public abstract class DnsConfig {
 
   /** Returns the upstream resolvers for names outside the zones. */
   public abstract RecursorConfig recursors();
-
-  /** Returns the settings for registration by DNS UPDATE. */
-  public abstract UpdateConfig updates();
 
   /** Returns the limits on TCP connections and on the rate of UDP responses. */
   public abstract ClientLimits clientLimits();
@@ -179,9 +172,6 @@ public abstract class DnsConfig {
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
     }
-
-    /** Enables DNS over TLS in addition to UDP and TCP. Default: off. */
-    public abstract Builder tls(DnsTlsConfig value);
 
     /**
      * Sets the number of threads that handle queries, from 1 to 256. Default: one per core, but at
@@ -272,9 +262,6 @@ public abstract class DnsConfig {
      * refused.
      */
     public abstract Builder recursors(RecursorConfig value);
-
-    /** Sets up registration by DNS UPDATE. Default: no keys, so updates are refused. */
-    public abstract Builder updates(UpdateConfig value);
 
     /** Sets the limits for clients. For the defaults, see {@link ClientLimits.Builder}. */
     public abstract Builder clientLimits(ClientLimits value);

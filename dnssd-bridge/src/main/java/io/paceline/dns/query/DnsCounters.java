@@ -21,13 +21,9 @@ public final class DnsCounters {
   public final LongAdder truncated = new LongAdder();
   public final LongAdder rateLimited = new LongAdder();
   public final LongAdder forwarded = new LongAdder();
-  public final LongAdder updates = new LongAdder();
-  public final LongAdder updatesRejected = new LongAdder();
   public final LongAdder stale = new LongAdder();
   public final LongAdder failures = new LongAdder();
   public final LongAdder sendsFailed = new LongAdder();
-  public final LongAdder tlsHandshakes = new LongAdder();
-  public final LongAdder tlsHandshakesFailed = new LongAdder();
   public final LongAdder connections = new LongAdder();
   public final LongAdder connectionsRejected = new LongAdder();
   public final LongAdder connectionsEvicted = new LongAdder();

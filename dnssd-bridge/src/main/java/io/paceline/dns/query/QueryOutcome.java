@@ -26,9 +26,6 @@ public sealed interface QueryOutcome {
     DnsQuery query();
   }
 
-  /** An update or a signed query, whose signature must be verified. */
-  record Signed(DnsQuery query) implements Deferred {}
-
   /**
    * The name is outside our zones, so a recursor must answer.
    *

@@ -12,7 +12,6 @@ import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Dropped;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
-import io.paceline.dns.query.QueryOutcome.Signed;
 import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.records.ExtendedError;
 import io.paceline.dns.resolve.HostCache;
@@ -82,7 +81,6 @@ public final class QueryProcessor {
   private final EdnsWriter edns;
   private final DnsCounters counters;
   private final boolean recursive;
-  private final boolean updatable;
 
   private final @Nullable ResponseRateLimit rateLimit;
   private final HostCache hosts = new HostCache();
@@ -112,7 +110,6 @@ public final class QueryProcessor {
     this.edns = edns;
     this.counters = counters;
     this.recursive = !config.recursors().servers().isEmpty();
-    this.updatable = !config.updates().keys().isEmpty();
     this.rateLimit = rateLimit;
     this.subsetOffset = new SubsetOffset(config.node().orElse(""));
     this.random = random;
@@ -145,9 +142,6 @@ public final class QueryProcessor {
 
     query.seed = random.nextLong();
     boolean valid = rcode == Rcode.NOERROR && query.hasQuestion();
-    if (updatable && (query.isUpdate() || (valid && query.signed))) {
-      return new Signed(query);
-    }
     return valid ? lookUp(query, null, true, nowEpochMillis) : writeError(query, rcode, nowSeconds);
   }
 

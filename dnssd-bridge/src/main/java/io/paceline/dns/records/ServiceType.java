@@ -2,7 +2,6 @@ package io.paceline.dns.records;
 
 import io.paceline.catalog.Transport;
 import io.paceline.common.validation.Names;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
@@ -13,8 +12,6 @@ import org.xbill.DNS.Name;
  * @param transport the second label
  */
 public record ServiceType(String service, Transport transport) {
-  /** The names of services that DNS UPDATE may register. A dot would make their ids ambiguous. */
-  public static final Pattern UPDATABLE = Pattern.compile("[A-Za-z0-9_-]+");
 
   /** Parses two labels, or returns null if they are not a service type. */
   public static @Nullable ServiceType parse(String service, String transport) {

@@ -14,9 +14,7 @@ import io.paceline.catalog.ListenException;
 import io.paceline.catalog.ListenException.Protocol;
 import io.paceline.catalog.Transport;
 import io.paceline.common.memory.HeapBudget;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.io.IOException;
 import java.net.BindException;
@@ -57,17 +55,13 @@ public final class Listeners {
   private final List<ServerLoop> loops;
   private final TcpAcceptor acceptor;
 
-  private final Protocol protocol;
-
   /** The bound sockets, starting with the one for TCP. */
   private volatile List<Channel> sockets = List.of();
 
-  private Listeners(
-      NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor, Protocol protocol) {
+  private Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
     this.transport = transport;
     this.loops = loops;
     this.acceptor = acceptor;
-    this.protocol = protocol;
   }
 
   /** Listens for UDP and TCP. */
@@ -78,28 +72,8 @@ public final class Listeners {
       DnsCounters counters,
       HeapBudget heap)
       throws IOException {
-    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null, heap);
-    var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS);
-    listeners.listenAt(config.bind());
-    return listeners;
-  }
-
-  /** Listens for DNS over TLS. */
-  public static Listeners openTls(
-      DnsTlsConfig config,
-      NettyTransport transport,
-      List<ServerLoop> loops,
-      DnsCounters counters,
-      HeapBudget heap)
-      throws IOException {
-    ClientLimits limits =
-        ClientLimits.builder()
-            .idleTimeout(config.idleTimeout())
-            .connectionsMax(config.connectionsMax())
-            .build();
-    var acceptor =
-        new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters), heap);
-    var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS_OVER_TLS);
+    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, heap);
+    var listeners = new Listeners(transport, loops, acceptor);
     listeners.listenAt(config.bind());
     return listeners;
   }
@@ -149,9 +123,6 @@ public final class Listeners {
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
     opened.add(tcp);
-    if (protocol == Protocol.DNS_OVER_TLS) {
-      return;
-    }
     int port = addressOf(tcp).getPort();
     InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
     if (wanted.getAddress().isAnyLocalAddress()) {
@@ -253,6 +224,6 @@ public final class Listeners {
     if (bound.isSuccess()) {
       return bound.channel();
     }
-    throw new ListenException(protocol, transport, address, bound.cause());
+    throw new ListenException(Protocol.DNS, transport, address, bound.cause());
   }
 }

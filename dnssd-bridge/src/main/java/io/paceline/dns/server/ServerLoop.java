@@ -1,12 +1,10 @@
 package io.paceline.dns.server;
 
 import static java.lang.System.currentTimeMillis;
-import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
-import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome;
@@ -15,19 +13,16 @@ import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
-import io.paceline.dns.query.QueryOutcome.Signed;
 import io.paceline.dns.query.QueryProcessor;
 import io.paceline.dns.resolve.HostRecords;
 import io.paceline.dns.resolve.HostResolver;
 import io.paceline.dns.resolve.Recursor;
-import io.paceline.dns.update.UpdateProcessor;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.WireBuffer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -43,33 +38,20 @@ public final class ServerLoop {
   private final QueryProcessor processor;
   private final Recursor recursor;
   private final HostResolver hosts;
-  private final @Nullable UpdateProcessor updates;
   private final @Nullable DatagramBatch batch;
 
   /** Receives the next message. */
   private DnsQuery next = new DnsQuery();
 
-  /**
-   * Creates an event loop.
-   *
-   * @param updates the processor that all loops share, or null if there are no update keys
-   * @param isBatched whether the loop's UDP sockets bypass Netty
-   */
   public ServerLoop(
-      DnsConfig config,
-      ThreadFactory threads,
-      NettyTransport transport,
-      QueryProcessor processor,
-      @Nullable UpdateProcessor updates,
-      boolean isBatched) {
+      DnsConfig config, ThreadFactory threads, NettyTransport transport, QueryProcessor processor) {
     this.executor = transport.loop().apply(threads);
     this.processor = processor;
     this.recursor =
         new Recursor(config.recursors(), executor, transport.datagram(), transport.client());
     this.hosts = new HostResolver(processor.hosts(), recursor, executor);
-    this.updates = updates;
     this.batch =
-        isBatched
+        transport.isBatched()
             ? new DatagramBatch(config.responses().udpPayloadMax(), processor::onSendFailed)
             : null;
   }
@@ -93,11 +75,6 @@ public final class ServerLoop {
   /** Returns the batch that the UDP sockets receive into, or null if Netty reads them. */
   @Nullable DatagramBatch batch() {
     return batch;
-  }
-
-  /** The longest message that a client may send over TCP. */
-  int messageBytesMax() {
-    return updates == null ? UdpHandler.QUERY_BYTES_MAX : UpdateProcessor.MESSAGE_BYTES_MAX;
   }
 
   /** Handles a message, from its reader index on. The buffer is not changed or released. */
@@ -134,8 +111,6 @@ public final class ServerLoop {
       hosts.resolve(waiting.missing(), () -> resume(waiting, rounds, reply));
     } else if (outcome instanceof Forwarded forwarded) {
       forward(forwarded, reply);
-    } else if (outcome instanceof Signed signed) {
-      verify(signed, reply);
     }
   }
 
@@ -148,32 +123,6 @@ public final class ServerLoop {
         processor.upstreamQuery(forwarded),
         forwarded.query().overTcp,
         found -> reply.accept(processor.relay(forwarded, found, currentTimeMillis()).response()));
-  }
-
-  private void verify(Signed signed, Consumer<WireBuffer> reply) {
-    DnsQuery query = signed.query();
-    byte[] unsigned = query.isUpdate() ? null : unsignedResponse(signed);
-    Futures.logFailure(
-        requireNonNull(updates)
-            .respond(query.toByteArray(), unsigned, query.client, query.overTcp)
-            .thenAcceptAsync(response -> reply.accept(framed(response, query)), executor));
-  }
-
-  /**
-   * Returns the response to a signed query without upstream lookups, or null if only a recursor
-   * could answer it.
-   */
-  private byte @Nullable [] unsignedResponse(Signed signed) {
-    if (processor.resume(signed, false, currentTimeMillis()) instanceof Answered answered) {
-      WireBuffer response = answered.response();
-      return Arrays.copyOfRange(response.array(), signed.query().responseStart(), response.size());
-    }
-    return null;
-  }
-
-  private static WireBuffer framed(byte[] response, DnsQuery query) {
-    var out = new WireBuffer(query.responseStart() + response.length);
-    return (query.overTcp ? out.u16(response.length) : out).write(response, 0, response.length);
   }
 
   /**

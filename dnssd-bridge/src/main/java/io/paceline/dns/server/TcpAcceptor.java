@@ -1,6 +1,5 @@
 package io.paceline.dns.server;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.netty.buffer.ByteBufAllocator;
@@ -11,7 +10,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.concurrent.Future;
 import io.paceline.catalog.footprint.HeapSize;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.memory.FairBudget;
@@ -25,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,24 +44,16 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private final List<ServerLoop> loops;
   private final ClientLimits settings;
   private final DnsCounters counters;
-  private final @Nullable TlsHandshakes tls;
   private final ConnectionSlots slots;
 
   private int next;
 
   TcpAcceptor(
-      List<ServerLoop> loops,
-      ClientLimits settings,
-      DnsCounters counters,
-      @Nullable TlsHandshakes tls,
-      HeapBudget heap) {
+      List<ServerLoop> loops, ClientLimits settings, DnsCounters counters, HeapBudget heap) {
     this.loops = loops;
     this.settings = settings;
     this.counters = counters;
-    this.tls = tls;
-    // Half of the share: a server has one acceptor for TCP and one for TLS.
-    this.backlogs =
-        new FairBudget<>(heap.open(HeapShare.DNS_BACKLOGS, HeapShare.DNS_BACKLOGS.bytes() / 2));
+    this.backlogs = new FairBudget<>(heap.open(HeapShare.DNS_BACKLOGS));
     long bytesMax = (long) settings.connectionsMax() * HeapSize.DNS_CONNECTION;
     this.slots =
         ConnectionSlots.withLimitPerAddress(
@@ -97,17 +86,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     counters.connections.increment();
     channel.closeFuture().addListener(closed -> slots.release(connection));
     channel.pipeline().addLast(connection);
-    long waitNanos = tls == null ? 0 : tls.reserve(System.nanoTime());
-    if (waitNanos == 0) {
-      serve(channel, address, loop, ctx.alloc());
-    } else {
-      // The connection keeps its slot even if the client closes it, and it is not idle yet. So the
-      // slots bound the queue.
-      closeOnFailure(
-          channel,
-          ctx.executor()
-              .schedule(() -> serve(channel, address, loop, ctx.alloc()), waitNanos, NANOSECONDS));
-    }
+    serve(channel, loop, ctx.alloc());
   }
 
   private void reject(Channel channel) {
@@ -115,29 +94,23 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     channel.unsafe().closeForcibly();
   }
 
-  private void serve(
-      SocketChannel channel, InetAddress address, ServerLoop loop, ByteBufAllocator allocator) {
+  private static void serve(SocketChannel channel, ServerLoop loop, ByteBufAllocator allocator) {
     channel.config().setAllocator(allocator);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     channel.config().setWriteBufferWaterMark(UNREAD_RESPONSES);
 
-    if (tls != null) {
-      tls.secure(channel, address);
-    }
-    closeOnFailure(channel, loop.executor().register(channel));
-  }
-
-  /** An event loop that shuts down closes only the channels that are registered with it. */
-  private static void closeOnFailure(Channel channel, Future<?> step) {
-    step.addListener(
-        done -> {
-          if (!done.isSuccess()) {
-            channel.unsafe().closeForcibly();
-            Futures.logFailure(CompletableFuture.failedStage(done.cause()));
-          }
-        });
+    // An event loop that shuts down closes only the channels that are registered with it.
+    loop.executor()
+        .register(channel)
+        .addListener(
+            done -> {
+              if (!done.isSuccess()) {
+                channel.unsafe().closeForcibly();
+                Futures.logFailure(CompletableFuture.failedStage(done.cause()));
+              }
+            });
   }
 
   /** Without a free file descriptor the socket stays ready, so the loop would spin and log. */

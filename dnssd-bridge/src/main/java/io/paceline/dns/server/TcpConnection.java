@@ -203,7 +203,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
    */
   private boolean isTooLong() {
     return received.readableBytes() >= TCP_LENGTH_BYTES
-        && received.getUnsignedShort(received.readerIndex()) > loop.messageBytesMax();
+        && received.getUnsignedShort(received.readerIndex()) > UdpHandler.QUERY_BYTES_MAX;
   }
 
   private boolean hasWholeMessage() {

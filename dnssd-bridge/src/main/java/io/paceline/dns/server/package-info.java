@@ -1,5 +1,5 @@
 /**
- * The event loops and the UDP, TCP and TLS sockets. Start with {@link
+ * The event loops and the UDP and TCP sockets. Start with {@link
  * io.paceline.dns.server.ServerLoop}.
  */
 @NullMarked

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
-import org.xbill.DNS.Opcode;
 
 /**
  * A parsed query: its header, its question and its EDNS part, as {@link QueryParser} found them.
@@ -84,18 +83,12 @@ public final class DnsQuery {
 
   boolean keepAlive;
 
-  /** Whether it has a TSIG record. */
-  public boolean signed;
-
-  boolean padded;
-
   void clear() {
     nameBytes = 0;
     nameHash = 0;
     lastUpperAt = -1;
     type = 0;
     dclass = 0;
-    signed = false;
     clearEdns();
   }
 
@@ -109,15 +102,10 @@ public final class DnsQuery {
     subnetBytes = 0;
     subnetScope = 0;
     keepAlive = false;
-    padded = false;
   }
 
   int opcode() {
     return (flags >> OPCODE_SHIFT) & 0xf;
-  }
-
-  public boolean isUpdate() {
-    return opcode() == Opcode.UPDATE;
   }
 
   public boolean hasQuestion() {
@@ -148,11 +136,6 @@ public final class DnsQuery {
   /** Returns the offset of the response's header, which over TCP follows the length prefix. */
   public int responseStart() {
     return overTcp ? TCP_LENGTH_BYTES : 0;
-  }
-
-  /** A copy of the whole message. */
-  public byte[] toByteArray() {
-    return Arrays.copyOf(bytes, size);
   }
 
   /** Copies a message into this object, starting at the buffer's reader index. */

@@ -16,36 +16,21 @@ public final class EdnsWriter {
   private static final int OPTION_SUBNET = 8;
   private static final int OPTION_COOKIE = 10;
   private static final int OPTION_KEEPALIVE = 11;
-  private static final int OPTION_PADDING = 12;
   private static final int OPTION_EXTENDED_ERROR = 15;
   private static final int DO_BIT = 0x8000;
-
-  /** RFC 8467 section 4.1. */
-  private static final byte[] PADDING_BLOCK = new byte[468];
 
   private final ServerCookies cookies;
   private final int udpPayloadMax;
   private final int keepAliveTenths;
-  private final boolean encrypted;
 
   public EdnsWriter(ServerCookies cookies, int udpPayloadMax, Duration idleTimeout) {
-    this(cookies, udpPayloadMax, idleTimeout, false);
-  }
 
-  private EdnsWriter(
-      ServerCookies cookies, int udpPayloadMax, Duration idleTimeout, boolean encrypted) {
     this.cookies = cookies;
     this.udpPayloadMax = udpPayloadMax;
     this.keepAliveTenths = (int) Math.min(0xffff, idleTimeout.toMillis() / 100);
-    this.encrypted = encrypted;
   }
 
-  /** A writer for TLS connections, which pads responses to hide their length. */
-  public EdnsWriter overTls(Duration idleTimeout) {
-    return new EdnsWriter(cookies, udpPayloadMax, idleTimeout, true);
-  }
-
-  /** The space that {@link #write} needs; padding takes only what is left. */
+  /** The space that {@link #write} needs. */
   public int bytes(DnsQuery query, @Nullable ExtendedError extendedError) {
     if (!query.edns) {
       return 0;
@@ -54,7 +39,6 @@ public final class EdnsWriter {
     options += query.subnetBytes > 0 ? OPTION_BYTES + query.subnetBytes : 0;
     options += keepsAlive(query) ? OPTION_BYTES + 2 : 0;
     options += extendedError != null ? OPTION_BYTES + extendedError.data.length : 0;
-    options += pads(query) ? OPTION_BYTES : 0;
     return FIXED_BYTES + options;
   }
 
@@ -68,14 +52,13 @@ public final class EdnsWriter {
       return;
     }
     int bytes = bytes(query, extendedError);
-    int padding = pads(query) ? padding(out.size() - DnsQuery.TCP_LENGTH_BYTES + bytes) : 0;
     out.u8(0);
     out.u16(Type.OPT);
     out.u16(udpPayloadMax);
     out.u8(rcode >> 4);
     out.u8(0); // our version, whatever the query's
     out.u16(query.dnssecOk ? DO_BIT : 0);
-    out.u16(bytes - FIXED_BYTES + padding);
+    out.u16(bytes - FIXED_BYTES);
     writeCookie(query, nowSeconds, out);
     writeSubnet(query, out);
     if (extendedError != null) {
@@ -84,9 +67,6 @@ public final class EdnsWriter {
     }
     if (keepsAlive(query)) {
       out.u16(OPTION_KEEPALIVE).u16(2).u16(keepAliveTenths);
-    }
-    if (pads(query)) {
-      out.u16(OPTION_PADDING).u16(padding).write(PADDING_BLOCK, 0, padding);
     }
   }
 
@@ -129,16 +109,6 @@ public final class EdnsWriter {
       out.u8(query.subnetScope);
       out.write(query.bytes, query.subnetAt + 4, query.subnetBytes - 4);
     }
-  }
-
-  /** RFC 7830 sections 4 and 6: only on request, and only with encryption. */
-  private boolean pads(DnsQuery query) {
-    return encrypted && query.padded;
-  }
-
-  private static int padding(int messageBytes) {
-    return Math.min(
-        Math.floorMod(-messageBytes, PADDING_BLOCK.length), DnsQuery.TCP_BYTES_MAX - messageBytes);
   }
 
   /** RFC 7828 section 3.3.2: only over TCP, and only on request. */

@@ -27,7 +27,6 @@ public final class QueryParser {
   private static final int OPTION_SUBNET = 8;
   private static final int OPTION_COOKIE = 10;
   private static final int OPTION_KEEPALIVE = 11;
-  private static final int OPTION_PADDING = 12;
 
   private static final int BROKEN = -1;
 
@@ -143,7 +142,6 @@ public final class QueryParser {
     int fixed = skipName(query, at);
     int next = skipRecord(query, at);
     if (next == BROKEN || query.u16(fixed) != Type.OPT) {
-      query.signed = next != BROKEN && query.u16(fixed) == Type.TSIG;
       return next;
     }
     boolean ownedByRoot = fixed == at + 1;
@@ -187,7 +185,6 @@ public final class QueryParser {
         return isLegalSubnet(query, at, length);
       }
       case OPTION_KEEPALIVE -> query.keepAlive = true;
-      case OPTION_PADDING -> query.padded = true;
       default -> {}
     }
     return true;

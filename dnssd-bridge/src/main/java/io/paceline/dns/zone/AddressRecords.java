@@ -18,7 +18,7 @@ import org.xbill.DNS.TextParseException;
  * @param addsOtherFamily whether a query for the other family gets this address as an additional
  *     record, as Consul does at {@code addr} names
  */
-public record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamily)
+record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamily)
     implements NameRecords {
   @Override
   public RecordSet of(int type) {

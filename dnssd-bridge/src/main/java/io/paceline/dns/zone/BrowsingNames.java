@@ -2,7 +2,6 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.TtlConfig;
@@ -12,7 +11,6 @@ import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.records.SrvRecords;
 import io.paceline.dns.records.TxtRecords;
-import io.paceline.dns.records.UpdateMeta;
 import io.paceline.dns.zone.Zone.Lookup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +25,6 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
@@ -90,12 +87,12 @@ final class BrowsingNames {
     return type == null ? null : service(labels, type, domain, lookup);
   }
 
-  /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to use (section 11). */
+  /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to browse (section 11). */
   private @Nullable NameRecords meta(String label, Domain domain, Lookup lookup) {
     return switch (Names.lowerCase(label)) {
       case "" -> NameRecords.NONE;
       case "_services" -> types(domain, lookup);
-      case "b", "db", "r", "dr", "lb" ->
+      case "b", "db", "lb" ->
           new PointerRecords(List.of(pointer(lookup.name(), 0, domain.name())), null);
       default -> null;
     };
@@ -124,7 +121,6 @@ final class BrowsingNames {
 
   private boolean isListed(ServiceEntry entry, Transport transport) {
     return entry.instance().transport() == transport
-        && !UpdateMeta.isLoneHost(entry.instance())
         && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
   }
 
@@ -167,9 +163,6 @@ final class BrowsingNames {
       }
     }
     CacheDependency dependency = candidates.dependencyOf(selected);
-    if (dependency != null && all.stream().anyMatch(BrowsingNames::hasSentHost)) {
-      dependency = dependency.and(CacheDependency.of(lookup.catalog()));
-    }
     return pointers.isEmpty()
         ? null
         : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
@@ -190,22 +183,10 @@ final class BrowsingNames {
       Name name = Labels.prepend(names.get(i), parent);
       if (name != null && isListed(entry, type.transport())) {
         instances.put(
-            entry,
-            new InstanceRecords(
-                name, lookup, entry, ttl, hosts, dependency(entry, candidates, lookup)));
+            entry, new InstanceRecords(name, lookup, entry, ttl, hosts, candidates.dependency()));
       }
     }
     return instances;
-  }
-
-  /** An instance of any service may dispute the name of a host. */
-  private static @Nullable CacheDependency dependency(
-      ServiceEntry entry, Candidates candidates, Lookup lookup) {
-    return hasSentHost(entry) ? CacheDependency.of(lookup.catalog()) : candidates.dependency();
-  }
-
-  private static boolean hasSentHost(ServiceEntry entry) {
-    return UpdateMeta.host(entry.instance()) != null;
   }
 
   /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
@@ -249,7 +230,7 @@ final class BrowsingNames {
    * @param owner the instance name
    * @param lookup its target is named in this domain
    * @param entry the instance
-   * @param ttl in seconds; records of a DNS update have their own
+   * @param ttl in seconds
    * @param hosts names the target
    * @param dependency the service's view
    */
@@ -283,61 +264,17 @@ final class BrowsingNames {
 
     /** Returns the SRV record, or an empty list if no legal name leads to the instance. */
     List<Record> srv() {
-      Name target = target();
-      if (target == null) {
-        return List.of();
-      }
-      SRVRecord sent = sent();
-      return List.of(
-          sent == null
-              ? SrvRecords.of(owner, ttl, entry, target)
-              : new SRVRecord(
-                  owner,
-                  DClass.IN,
-                  sent.getTTL(),
-                  sent.getPriority(),
-                  sent.getWeight(),
-                  sent.getPort(),
-                  target));
+      Name target = hosts.target(entry, lookup);
+      return target == null ? List.of() : List.of(SrvRecords.of(owner, ttl, entry, target));
     }
 
     Record txt() {
-      ServiceInstance instance = entry.instance();
-      return TxtRecords.of(
-          owner, sent() == null ? ttl : UpdateMeta.ttl(instance, Type.TXT), instance.attributes());
+      return TxtRecords.of(owner, ttl, entry.instance().attributes());
     }
 
     List<Record> addresses() {
-      Name target = target();
-      if (target == null) {
-        return List.of();
-      }
-      List<Record> sent = hasSentHost(entry) ? sentAddresses(target) : List.of();
-      return sent.isEmpty() ? hosts.addresses(target, entry) : sent;
-    }
-
-    /** The SRV record of a DNS update, unless the port was changed by other means. */
-    private @Nullable SRVRecord sent() {
-      SRVRecord sent = UpdateMeta.srv(owner, entry.instance());
-      return sent != null && sent.getPort() == entry.instance().port() ? sent : null;
-    }
-
-    private List<Record> sentAddresses(Name host) {
-      SentHostRecords found = SentHostRecords.find(host, lookup.index());
-      return found == null ? List.of() : found.addresses();
-    }
-
-    /** A target whose addresses came with the update is used only while it resolves to them. */
-    private boolean leadsToInstance(Name target) {
-      List<Record> own = UpdateMeta.addresses(target, entry.instance());
-      return own.isEmpty() ? !hasSentHost(entry) : own.equals(sentAddresses(target));
-    }
-
-    private @Nullable Name target() {
-      SRVRecord sent = sent();
-      return sent != null && leadsToInstance(sent.getTarget())
-          ? sent.getTarget()
-          : hosts.target(entry, lookup);
+      Name target = hosts.target(entry, lookup);
+      return target == null ? List.of() : hosts.addresses(target, entry);
     }
   }
 }

@@ -40,29 +40,20 @@ final class BrowsingZone implements Zone {
   }
 
   private @Nullable NameRecords host(Lookup lookup) {
-    if (SentHostRecords.isFree(lookup.labels())) {
-      NameRecords sent = SentHostRecords.find(lookup.name(), lookup.index());
-      if (sent != null || lookup.index().hasHostBelow(lookup.name())) {
-        lookup.read().add(lookup.catalog().sourceFreshness());
-        return sent == null ? lookup.withoutRecords(true) : sent;
-      }
-    }
     ConsulName name = ConsulName.parse(lookup.labels());
-    if (name == null || !hosts.isDatacenter(name.datacenter(), lookup.index())) {
-      return missingHost(lookup);
+    if (name == null) {
+      return null;
+    }
+    if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
+      lookup.dependOnSources(); // a member that is not known yet may be in that datacenter
+      return null;
     }
     return switch (name.kind()) {
       case NODE -> hosts.node(name, lookup);
       case ADDRESS -> hosts.address(name, lookup);
       case DATACENTER -> NameRecords.NONE;
-      case SERVICE, SERVICE_IMPLIED, QUERY -> missingHost(lookup);
+      case SERVICE, SERVICE_IMPLIED, QUERY -> null;
     };
-  }
-
-  /** Handles a host name that is not found. An update at any member may have used it. */
-  private static @Nullable NameRecords missingHost(Lookup lookup) {
-    lookup.dependOnSources();
-    return null;
   }
 
   private record LocalCatalog(Lookup lookup) implements BrowsingNames.Domain {

@@ -10,13 +10,11 @@ import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.common.collect.SortedTree;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.records.IpAddress;
-import io.paceline.dns.records.UpdateMeta;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.Name;
 
 /**
  * Indexes of one catalog snapshot for queries that name no service or node: the owners of
@@ -43,10 +41,6 @@ final class CatalogIndex {
         new PrefixIndex<>(
             (before, after) -> Difference.ofInstances(before, after).toList(),
             CatalogIndex::instanceKey);
-    final PrefixIndex<ServiceView, ServiceEntry> instancesByHost =
-        new PrefixIndex<>(
-            (before, after) -> Difference.ofInstances(before, after).toList(),
-            CatalogIndex::hostKey);
   }
 
   private final CatalogSnapshot catalog;
@@ -68,17 +62,6 @@ final class CatalogIndex {
   /** Returns whether some node's name ends in a dot and this text. */
   boolean hasNodeBelow(String suffix) {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
-  }
-
-  /** The instances whose addresses a DNS update has sent under this name. */
-  List<ServiceEntry> instancesAtHost(Name host) {
-    return indexes.instancesByHost.find(
-        catalog.services(), reverse(UpdateMeta.hostKey(host)) + END);
-  }
-
-  /** Returns whether a DNS update has sent addresses for a name below this one. */
-  boolean hasHostBelow(Name name) {
-    return !indexes.instancesByHost.find(catalog.services(), reverse("." + name)).isEmpty();
   }
 
   /** The nodes with an address, by its {@link IpAddress#hex}. */
@@ -136,11 +119,6 @@ final class CatalogIndex {
 
   private static String instanceKey(ServiceEntry entry) {
     return addressKey(entry.instance().address().orElse(""), identity(entry));
-  }
-
-  private static String hostKey(ServiceEntry entry) {
-    String host = UpdateMeta.host(entry.instance());
-    return host == null ? "" : reverse(host) + END + identity(entry);
   }
 
   private static String identity(ServiceEntry entry) {

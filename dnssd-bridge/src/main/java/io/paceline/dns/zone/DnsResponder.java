@@ -81,9 +81,9 @@ public final class DnsResponder {
    * @param records null if the catalog has no such name
    * @param freshness of the data that the name was looked up in
    */
-  public record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
+  private record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
     /** Returns whether the name may exist although the catalog lacks it. */
-    public boolean isUnknown() {
+    boolean isUnknown() {
       return records == null && !freshness.isCurrent();
     }
   }
@@ -106,7 +106,7 @@ public final class DnsResponder {
   /**
    * Locates a name that a question asks for or leads to. Returns null if it is outside our zones.
    */
-  public @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
+  private @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
     Zone zone = zoneOf(name);
     if (zone == null) {
       return null;

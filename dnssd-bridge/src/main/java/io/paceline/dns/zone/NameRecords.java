@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The records of an existing name, created on demand for each type. */
-public interface NameRecords {
+interface NameRecords {
   /** A name without records of its own: there are names below it (RFC 8020). */
   NameRecords NONE =
       new NameRecords() {

@@ -15,7 +15,7 @@ import org.xbill.DNS.Type;
  *
  * @param dependency the catalog data that the node is from
  */
-public record NodeRecords(
+record NodeRecords(
     Name owner,
     NodeEntry node,
     long ttl,

@@ -15,7 +15,7 @@ import org.xbill.DNS.Record;
  * @param weights how often each record comes first, relative to the others; empty if all are equal
  * @param additional the records that a client would query next, the most useful first
  */
-public record RecordSet(List<Record> records, List<Integer> weights, List<Record> additional) {
+record RecordSet(List<Record> records, List<Integer> weights, List<Record> additional) {
   static final RecordSet EMPTY = of(List.of());
 
   public RecordSet {

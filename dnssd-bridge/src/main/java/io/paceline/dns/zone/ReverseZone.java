@@ -54,8 +54,8 @@ final class ReverseZone implements Zone {
       return null;
     }
     return switch (Names.lowerCase(labels.get(0))) {
-      case "b", "r", "lb" -> new PointerRecords(domains(lookup.name(), browsingDomains), null);
-      case "db", "dr" ->
+      case "b", "lb" -> new PointerRecords(domains(lookup.name(), browsingDomains), null);
+      case "db" ->
           new PointerRecords(domains(lookup.name(), browsingDomains.subList(0, 1)), null);
       default -> null;
     };

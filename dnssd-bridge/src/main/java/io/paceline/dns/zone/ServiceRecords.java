@@ -22,7 +22,7 @@ import org.xbill.DNS.Type;
  * The records of a service under Consul's domain: the addresses of its instances, where each of
  * them listens, and their attributes. Used by one query.
  */
-public final class ServiceRecords implements NameRecords {
+final class ServiceRecords implements NameRecords {
 
   private final Zone.Lookup lookup;
   private final List<ServiceEntry> entries;

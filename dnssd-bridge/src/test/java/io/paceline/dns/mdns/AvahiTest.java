@@ -224,7 +224,7 @@ class AvahiTest {
 
   @Test
   @Order(9)
-  @Promise("D3")
+  @Promise("D2")
   void the_query_that_ends_jmdns_and_floods_leave_publishing_alive_and_memory_bounded()
       throws IOException {
     long seed = Long.getLong("paceline.seed", System.nanoTime());

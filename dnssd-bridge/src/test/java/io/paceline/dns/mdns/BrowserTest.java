@@ -250,7 +250,7 @@ class BrowserTest implements MdnsOutbox {
   }
 
   @Test
-  @Promise("D3")
+  @Promise("D2")
   void only_responses_from_the_link_count_and_unicast_only_after_a_query() throws IOException {
     Message response = response(POINTER, SERVICE, TEXT, ADDRESS);
     PacketSource direct = new PacketSource(DEVICE.address(), DEVICE.local(), true);

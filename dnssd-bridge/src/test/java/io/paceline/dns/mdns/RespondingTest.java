@@ -215,7 +215,7 @@ class RespondingTest {
   }
 
   @Test
-  @Promise("D3")
+  @Promise("D2")
   void no_unicast_leaves_the_subnet() {
     link.receive(new PacketSource(CLIENT.address(), null, true), query("h.local. A"));
     link.receive(new PacketSource(LEGACY.address(), null, false), query("h.local. A"));

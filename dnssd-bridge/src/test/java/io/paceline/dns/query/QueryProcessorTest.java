@@ -5,25 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
-import io.paceline.dns.config.UpdateConfig;
-import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Dropped;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
-import io.paceline.dns.query.QueryOutcome.Signed;
 import io.paceline.dns.resolve.HostQuery;
 import io.paceline.dns.wire.DnsQuery;
-import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
-import org.xbill.DNS.Update;
 
 /** The outcome of a message says what it waits for. */
 class QueryProcessorTest {
@@ -59,17 +54,6 @@ class QueryProcessorTest {
     assertThat(waiting.missing())
         .containsExactly(new HostQuery(WireExchange.name("db.example"), Type.A));
     assertThat(server.processor.resume(waiting, false, 0)).isInstanceOf(Answered.class);
-  }
-
-  @Test
-  @Promise("D2")
-  void update_is_deferred_if_there_are_keys() {
-    var keys = List.of(UpdateKey.of("web", new byte[32], List.of("web")));
-    config.updates(UpdateConfig.builder().keys(keys).build());
-    var server = new WireExchange(config.build(), new FakeSource().front());
-    byte[] update = new Update(WireExchange.name("dnssd.consul")).toWire();
-
-    assertThat(server.processor.respond(received(update), 0)).isInstanceOf(Signed.class);
   }
 
   @Test

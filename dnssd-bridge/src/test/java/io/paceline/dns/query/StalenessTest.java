@@ -101,8 +101,6 @@ class StalenessTest {
     "_v2._sub._web._tcp.dnssd.consul, PTR, NXDOMAIN 0",
     "no._web._tcp.dnssd.consul, SRV, NXDOMAIN 0",
     "no.node.dc1.dnssd.consul, A, NXDOMAIN 0",
-    "printer.floor1.dnssd.consul, A, NXDOMAIN 0",
-    "printer.service.dnssd.consul, A, NXDOMAIN 0",
     "n1.node.paris.dnssd.consul, A, NXDOMAIN 0"
   })
   @Promise("F1")

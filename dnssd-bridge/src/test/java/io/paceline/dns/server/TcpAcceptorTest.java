@@ -17,11 +17,7 @@ class TcpAcceptorTest {
     var socket =
         new EmbeddedChannel(
             new TcpAcceptor(
-                List.of(),
-                ClientLimits.builder().build(),
-                new DnsCounters(),
-                null,
-                new HeapBudget()));
+                List.of(), ClientLimits.builder().build(), new DnsCounters(), new HeapBudget()));
     socket.freezeTime();
 
     socket.pipeline().fireExceptionCaught(new IOException("Too many open files"));

@@ -219,7 +219,7 @@ class ServiceDiscoveryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"b", "db", "r", "dr", "lb"})
+  @ValueSource(strings = {"b", "db", "lb"})
   void domain_enumeration_names_the_domain_itself(String kind) {
     assertThat(targets(kind + "._dns-sd._udp.svc.example")).containsExactly("svc.example.");
   }

@@ -14,7 +14,6 @@ import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
-import io.paceline.dns.update.UpdatableServer;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import io.paceline.testing.fakes.FakeSource;
@@ -295,19 +294,6 @@ class ServiceTxtTest {
       Message all = limited.tcp(WireExchange.query(name, Type.ANY));
       assertThat(portsInTxt(all)).hasSize(2).isEqualTo(portsInSrv(all));
       assertThat(portsInTxt(limited.udp(WireExchange.query(name, Type.ANY)))).isEmpty();
-    }
-  }
-
-  @Test
-  void txt_of_a_dns_update_is_served_at_the_service_and_unchanged_at_the_instance()
-      throws IOException {
-    try (var updatable = new UpdatableServer("n1")) {
-      updatable.apply("add a._web._tcp SRV 0 0 80 n1.node; add a._web._tcp TXT path=/ srv-port=1");
-
-      assertThat(txt(updatable.send(WireExchange.query(WEB, Type.TXT))))
-          .containsExactly(List.of(TARGET, "srv-port=80", "path=/"));
-      assertThat(txt(updatable.send(WireExchange.query("a._web._tcp.dnssd.consul", Type.TXT))))
-          .containsExactly(List.of("path=/", "srv-port=1"));
     }
   }
 

@@ -217,11 +217,6 @@ public final class Agent implements AutoCloseable {
       String bind = options.get(AgentSettings.METRICS).orElseThrow();
       monitor.follow("metrics", bind, server::address, server::rebind);
     }
-    Optional<String> tls = options.get(Settings.DNS_TLS);
-    if (tls.isPresent()) {
-      monitor.follow(
-          "DNS over TLS", tls.get(), () -> dns.tlsAddress().orElseThrow(), dns::rebindTls);
-    }
   }
 
   private HttpApi api(AgentOptions options, CheckedOptions checked, OwnerTokenApi owner) {

@@ -82,7 +82,7 @@ final class AgentFiles implements AutoCloseable {
     services.ifPresent(defined -> outcome.add("read the service files"));
     if (options.files().hasSecrets()) {
       readSecrets();
-      outcome.add("read the files of tokens and DNS update keys");
+      outcome.add("read the token files");
     }
     if (options.get(AgentSettings.CONFIG).isPresent()) {
       readConfig(outcome);

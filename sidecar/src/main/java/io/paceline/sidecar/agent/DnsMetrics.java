@@ -10,9 +10,7 @@ import java.util.List;
 /** The counters of the DNS server as metrics. */
 final class DnsMetrics {
   private static final MetricFamily QUERIES =
-      counter(
-              "paceline.dns.queries",
-              "DNS messages that were received. The transport tcp includes TLS.")
+      counter("paceline.dns.queries", "DNS messages that were received.")
           .tag("transport", "udp", "tcp");
   private static final MetricFamily ERRORS =
       counter(
@@ -44,18 +42,12 @@ final class DnsMetrics {
               + " of a route.");
   private static final MetricFamily BUGS =
       counter("paceline.dns.bugs", "Messages that failed because of a bug in Paceline.");
-  private static final MetricFamily UPDATES =
-      counter("paceline.dns.updates", "DNS updates. The result rejected includes signed queries.")
-          .tag("result", "applied", "rejected");
   private static final MetricFamily CONNECTIONS =
       counter(
               "paceline.dns.connections",
-              "TCP and TLS connections. At a limit, an idle connection is evicted; if there"
+              "TCP connections. At a limit, an idle connection is evicted; if there"
                   + " is none, the new one is rejected.")
           .tag("event", "accepted", "rejected", "evicted", "timed_out");
-  private static final MetricFamily HANDSHAKES =
-      counter("paceline.dns.tls.handshakes", "Handshakes of DNS over TLS.")
-          .tag("result", "completed", "failed");
 
   private DnsMetrics() {}
 
@@ -75,13 +67,9 @@ final class DnsMetrics {
         RATE_LIMITED.of(dns.rateLimited()),
         SENDS_FAILED.of(dns.sendsFailed()),
         BUGS.of(dns.failures()),
-        UPDATES.of(dns.updates(), "applied"),
-        UPDATES.of(dns.updatesRejected(), "rejected"),
         CONNECTIONS.of(dns.connections(), "accepted"),
         CONNECTIONS.of(dns.connectionsRejected(), "rejected"),
         CONNECTIONS.of(dns.connectionsEvicted(), "evicted"),
-        CONNECTIONS.of(dns.connectionsTimedOut(), "timed_out"),
-        HANDSHAKES.of(dns.tlsHandshakes(), "completed"),
-        HANDSHAKES.of(dns.tlsHandshakesFailed(), "failed"));
+        CONNECTIONS.of(dns.connectionsTimedOut(), "timed_out"));
   }
 }

@@ -242,7 +242,6 @@ public final class PacelineCommand implements Runnable {
       case GOSSIP -> "--bind";
       case WAN -> "--wan-bind";
       case DNS -> "--dns";
-      case DNS_OVER_TLS -> "--dns-tls";
       case HTTP -> "--http";
       case METRICS -> "--metrics";
     };

@@ -178,7 +178,7 @@ public final class AgentOptions {
     return values.get(setting).orElseThrow();
   }
 
-  /** The files of tokens, keys and certificates that have been read so far. */
+  /** The files of tokens and certificates that have been read so far. */
   public LoadedFiles files() {
     return values.files();
   }

@@ -34,8 +34,6 @@ class AgentCertificatesTest {
   private static final String WAN =
       "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
   private static final String HTTP = "--http-cert-file %2$s --http-key-file %3$s";
-  private static final String DNS =
-      "--dns-tls 127.0.0.1:0 --dns-tls-cert-file %2$s --dns-tls-key-file %3$s";
   private static final String CONSUL =
       "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";
 
@@ -48,7 +46,7 @@ class AgentCertificatesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {WAN, HTTP, DNS, CONSUL})
+  @ValueSource(strings = {WAN, HTTP, CONSUL})
   void validate_rejects_a_certificate_that_is_not_valid_now(String use) throws IOException {
     assertThat(Agents.error(4, options(use, valid("old", -9, -1)))).contains("old.pem expired at");
     assertThat(Agents.error(4, options(use, valid("early", 1, 9))))
@@ -71,7 +69,7 @@ class AgentCertificatesTest {
 
   @Test
   void every_certificate_has_a_metric_and_a_warning_before_it_expires() throws IOException {
-    String all = String.join(" ", WAN, HTTP, DNS, CONSUL);
+    String all = String.join(" ", WAN, HTTP, CONSUL);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.list = new CopyOnWriteArrayList<>();
     log.start();
@@ -79,7 +77,7 @@ class AgentCertificatesTest {
     logger.addAppender(log);
     try (Agent agent = Agents.start("a", options(all, valid("soon", -300, 20)))) {
       String metrics = metrics(agent);
-      for (String use : List.of("wan", "http", "dns", "consul")) {
+      for (String use : List.of("wan", "http", "consul")) {
         assertThat(metrics)
             .containsPattern("paceline_tls_expiry_timestamp_seconds.*\"own\".*use=\"" + use + '"');
       }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
-import io.paceline.testing.Nsupdate;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -175,33 +174,6 @@ class AgentConsulInteropTest {
       agent.leave().join();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
-  }
-
-  @Test
-  @Promise("D2")
-  void dns_update_reaches_consul_and_a_stale_copy_there_does_not_hold_its_name(@TempDir Path folder)
-      throws Exception {
-    Nsupdate client = Nsupdate.withNewKey(folder, "web");
-    String name = "a._web._tcp.dnssd.consul";
-    String add = "update add " + name + " 0 SRV 0 0 84 updated.node.consul";
-    try (ConsulProcess server = ConsulProcess.startDev();
-        Agent agent =
-            Agents.start(
-                "updated",
-                "--dns-update-key-file " + client.key() + " --consul " + server.http())) {
-      int port = agent.dnsAddress().getPort();
-      awaitTrue(() -> curl(agent, "web").equals("[]"));
-      assertThat(client.send(port, add)).isEmpty();
-      awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("DNS update lease"));
-      awaitTrue(() -> dig(agent, "web").contains(" 84 paceline-updated."));
-      server.kill(); // the agent keeps its last copy of the catalog
-
-      String served = " SRV 0 0 84 updated.node.consul";
-      assertThat(client.send(port, "update delete " + name + served)).isEmpty();
-      assertThat(get(agent, "/v1/agent/services")).isEqualTo("{}");
-      assertThat(client.send(port, "prereq nxdomain " + name, add)).isEmpty();
-      assertThat(get(agent, "/v1/agent/services")).contains("a._web._tcp");
-    }
   }
 
   @ParameterizedTest

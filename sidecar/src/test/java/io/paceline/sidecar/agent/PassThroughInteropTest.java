@@ -219,7 +219,6 @@ class PassThroughInteropTest {
             "agent/health/service/name/shop",
             "paceline/choose/shop",
             "paceline/services",
-            "paceline/targets",
             "paceline/overview",
             "paceline/changes")) {
       assertThat(as(other, agent, "GET", path, "").statusCode()).as(path).isEqualTo(403);

@@ -32,9 +32,6 @@ class PrometheusIT {
       """
       global: {scrape_interval: 1s, scrape_timeout: 1s}
       scrape_configs:
-        - job_name: http_sd
-          http_sd_configs: [{url: "http://AGENT/v1/paceline/targets?service=agent", refresh_interval: 1s}]
-          relabel_configs: [{source_labels: [__meta_consul_service_id], target_label: id}]
         - job_name: consul_sd
           consul_sd_configs: [{server: "AGENT", services: [agent], refresh_interval: 1s}]
           relabel_configs: [{source_labels: [__meta_consul_service_id], target_label: id}]
@@ -43,7 +40,7 @@ class PrometheusIT {
   @TempDir Path directory;
 
   @Test
-  void prometheus_finds_by_http_sd_and_consul_sd_and_scrapes() throws Exception {
+  void prometheus_finds_by_consul_sd_and_scrapes() throws Exception {
     try (RunningAgent agent = RunningAgent.start(directory, "a")) {
       String port = agent.http().substring(agent.http().indexOf(':') + 1);
       agent.cli("register", "--name", "agent", "--id", "a-1", "--port", port);
@@ -53,7 +50,7 @@ class PrometheusIT {
         await()
             .pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsInstanceOf(IOException.class)
-            .until(PrometheusIT::scraped, List.of("consul_sd a-1 up", "http_sd a-1 up")::equals);
+            .until(PrometheusIT::scraped, List.of("consul_sd a-1 up")::equals);
       } finally {
         prometheus.destroyForcibly();
       }

@@ -118,12 +118,12 @@ class AgentLogTest {
   }
 
   @Test
-  void no_level_makes_a_library_log_details_such_as_valid_signatures() {
+  void no_level_makes_a_library_log_details() {
     ListAppender<ILoggingEvent> follower = new ListAppender<>();
     AgentLog.setStderr(Level.TRACE, LogFormat.TEXT);
     AgentLog.follow(follower, Level.TRACE);
     try {
-      assertThat(LoggerFactory.getLogger("org.xbill.DNS.TSIG").isInfoEnabled()).isFalse();
+      assertThat(LoggerFactory.getLogger("org.xbill.DNS.Message").isInfoEnabled()).isFalse();
       assertThat(LoggerFactory.getLogger("io.netty.X").isInfoEnabled()).isFalse();
       assertThat(LoggerFactory.getLogger("javax.jmdns.X").isWarnEnabled()).isFalse();
     } finally {

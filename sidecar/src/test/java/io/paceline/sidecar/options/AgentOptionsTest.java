@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,11 +35,11 @@ class AgentOptionsTest {
   /** Such a default is a library's, so the description repeats it as text. */
   @Test
   void a_described_default_changes_nothing_when_it_is_given() throws IOException {
-    // The first needs a key; the library stores the second only if it is set.
-    Set<Setting<?>> skipped = Set.of(Settings.DNS_UPDATE_LEASE, Settings.RECONNECT_TIMEOUT);
     List<String> given =
         Settings.all().stream()
-            .filter(one -> one.defaultText().matches("(?!off)\\S+") && !skipped.contains(one))
+            .filter(one -> one.defaultText().matches("(?!off)\\S+"))
+            // The library stores this one only if it is set.
+            .filter(one -> !one.equals(Settings.RECONNECT_TIMEOUT))
             .map(one -> one.flag() + " " + one.defaultText())
             .toList();
     assertThat(given).contains("--consul-max-stale 30s", "--encryption require");
@@ -99,7 +98,7 @@ class AgentOptionsTest {
   }
 
   @Test
-  @Promise("D3")
+  @Promise("D2")
   void multicast_dns_is_off_until_a_link_is_named() throws IOException {
     assertThat(Agents.options("").member().mdns()).isEmpty();
     MdnsConfig mdns =

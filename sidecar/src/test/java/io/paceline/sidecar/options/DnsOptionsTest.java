@@ -11,20 +11,15 @@ import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
-import io.paceline.testing.Promise;
-import io.paceline.testing.TestCa;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DnsOptionsTest {
 
   @Test
-  @Promise("D2")
   void defaults_are_those_of_the_server() throws IOException {
     DnsConfig settings = settings("");
     assertThat(PeerAddress.of(settings.bind())).hasToString("127.0.0.1:8600");
@@ -75,8 +70,6 @@ class DnsOptionsTest {
       delimiter = '|',
       textBlock =
           """
-          --dns-tls 127.0.0.1 --dns-tls-key-file k   | must be given together
-          --dns-tls-cert-file c --dns-tls-key-file k      | must be given together
           --dns-node-ttl 5                      | --dns-node-ttl must be a time like 30s
           --dns-node-ttl 999999h                | node TTL
           --dns-service-ttl web                 | --dns-service-ttl must be KEY=VALUE
@@ -99,17 +92,6 @@ class DnsOptionsTest {
   void usage_error_that_only_the_server_sees_is_found_before_anything_is_bound() {
     assertThat(Agents.error(2, "--dns-domain consul,consul"))
         .contains("zone consul. is configured twice");
-  }
-
-  @Test
-  void tls_uses_port_853_and_its_files_are_checked_before_anything_is_bound(@TempDir Path directory)
-      throws IOException {
-    String line = "--dns-tls 127.0.0.1 --dns-tls-cert-file %s --dns-tls-key-file %s";
-    TestCa.Issued files = new TestCa(directory, "ca").issue("a");
-    DnsConfig settings = settings(line.formatted(files.certificate(), files.key()));
-    assertThat(settings.tls().orElseThrow().bind().getPort()).isEqualTo(853);
-    assertThat(Agents.error(4, line.formatted("/none/c", "/none/k")))
-        .contains("/none/k: it does not exist");
   }
 
   @Test

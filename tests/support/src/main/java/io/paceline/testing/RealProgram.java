@@ -28,10 +28,6 @@ public enum RealProgram {
   /** A folder: the applications of {@code tests/apps}, built. */
   FRAMEWORKS("frameworks", "1", "FRAMEWORKS_DIR"),
   DIG("dig", "any", "DIG_BIN"),
-  KDIG("kdig", "any", "KDIG_BIN"),
-  NSUPDATE("nsupdate", "any", "NSUPDATE_BIN"),
-  KNSUPDATE("knsupdate", "any", "KNSUPDATE_BIN"),
-  TSIG_KEYGEN("tsig-keygen", "any", "TSIG_KEYGEN_BIN"),
   DNSMASQ("dnsmasq", "any", "DNSMASQ_BIN"),
   UNBOUND("unbound", "any", "UNBOUND_BIN"),
   NAMED("named", "any", "NAMED_BIN"),

@@ -29,22 +29,17 @@ public final class SystemdResolved {
    * Starts the daemon and waits until it responds.
    *
    * @param settings lines for the section {@code [Resolve]} of resolved.conf
-   * @param environment {@code NAME=VALUE}. To trust a certificate for DNS over TLS, give {@code
-   *     "SSL_CERT_FILE=" + host.write("ca.pem", pem)}
    */
-  public static SystemdResolved start(IsolatedHost host, String settings, String... environment)
-      throws IOException {
-    List<String> command = new ArrayList<>(List.of("env", "SYSTEMD_LOG_TARGET=console"));
-    command.addAll(List.of(environment));
-    command.add(RealProgram.SYSTEMD_RESOLVED.path().toString());
-
+  public static SystemdResolved start(IsolatedHost host, String settings) throws IOException {
     host.replace("/etc/passwd", USERS);
     if (!Files.isSymbolicLink(Path.of("/etc/resolv.conf"))) { // a link leads into the private /run
       host.replace("/etc/resolv.conf", "nameserver 127.0.0.53\n");
     }
     host.write("systemd/resolved.conf.d/test.conf", "[Resolve]\nLLMNR=no\n" + settings + "\n");
     host.startBus();
-    ChildProcess daemon = host.start(command.toArray(String[]::new));
+    ChildProcess daemon =
+        host.start(
+            "env", "SYSTEMD_LOG_TARGET=console", RealProgram.SYSTEMD_RESOLVED.path().toString());
     SystemdResolved resolved = new SystemdResolved(host);
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))

@@ -206,7 +206,7 @@ public final class CatalogRead {
         : catalog.node(near).map(NodeEntry::name).orElse(near);
   }
 
-  boolean admitsEntry(ServiceEntry entry) {
+  private boolean admitsEntry(ServiceEntry entry) {
     return admits(entry.node()) && tags().test(entry);
   }
 

@@ -74,10 +74,7 @@ record RoutePermissions(ServiceRegistry registry) {
       case "/v1/agent/health/service/name/" -> needs(call -> Stream.of(readService(call.rest())));
       case "/v1/paceline/choose/" ->
           needs(call -> Stream.of(readService(call.rest()), readNode("")));
-      case "/v1/paceline/services",
-          "/v1/paceline/targets",
-          "/v1/paceline/overview",
-          "/v1/paceline/changes" ->
+      case "/v1/paceline/services", "/v1/paceline/overview", "/v1/paceline/changes" ->
           needs(call -> READ_ALL.stream());
       case "/v1/paceline/members",
           "/v1/paceline/why/",

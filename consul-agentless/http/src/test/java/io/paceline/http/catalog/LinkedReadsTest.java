@@ -60,8 +60,7 @@ class LinkedReadsTest {
         "catalog/service/web",
         "catalog/nodes",
         "catalog/node/n",
-        "paceline/services",
-        "paceline/targets"
+        "paceline/services"
       })
   void listing_shows_one_datacenter_and_waits_for_its_import(String path) {
     CompletableFuture<Void> imported = world.linkSlowly("dc2");

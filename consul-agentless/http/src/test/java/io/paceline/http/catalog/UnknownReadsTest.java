@@ -71,8 +71,7 @@ class UnknownReadsTest {
         "catalog/node/n2",
         "catalog/node-services/n2",
         "paceline/choose/db",
-        "paceline/services?service=web&service=db",
-        "paceline/targets?service=db"
+        "paceline/services?service=web&service=db"
       })
   @Promise("F1")
   void only_a_current_catalog_denies_something(String path) {
@@ -91,8 +90,7 @@ class UnknownReadsTest {
         "catalog/nodes",
         "catalog/node/n1",
         "catalog/datacenters",
-        "paceline/services",
-        "paceline/targets"
+        "paceline/services"
       })
   void list_is_served_while_it_is_stale_but_not_while_it_is_incomplete(String path) {
     HttpReply current = get(path);

@@ -20,21 +20,12 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
-import org.xbill.DNS.TSIG;
 import org.xbill.DNS.Type;
-import org.xbill.DNS.Update;
 
-/** Queries and updates the DNS server on a machine's loopback interface. Thread-safe. */
-record LocalDns(Machine machine) implements Lookup, Registrar {
+/** Queries the DNS server on a machine's loopback interface. Thread-safe. */
+record LocalDns(Machine machine) implements Lookup {
   static final int PORT = 8600;
   private static final int BYTES_MAX = 4096;
-  private static final String ZONE = "dnssd.consul.";
-  private static final String SECRET = "dGhpcyBrZXkgZXhpc3RzIG9ubHkgaW4gYSB0ZXN0Li4=";
-
-  /** The content of an agent's {@code --dns-update-key-file}. */
-  static final String KEY_FILE =
-      "key \"lease\" { algorithm hmac-sha256; secret \"%s\"; services { lease-*; }; };\n"
-          .formatted(SECRET);
 
   @Override
   public Reply find(String service) throws IOException {
@@ -78,33 +69,6 @@ record LocalDns(Machine machine) implements Lookup, Registrar {
       }
     }
     return endpoints;
-  }
-
-  @Override
-  public void register(Deployment deployment) throws IOException {
-    Update update = new Update(Name.fromString(ZONE));
-    Name target = Name.fromString(machine.name() + ".node.consul.");
-    update.add(new SRVRecord(name(deployment), DClass.IN, 0, 0, 1, deployment.port(), target));
-    send(update);
-  }
-
-  @Override
-  public void deregister(Deployment deployment) throws IOException {
-    Update update = new Update(Name.fromString(ZONE));
-    update.delete(name(deployment));
-    send(update);
-  }
-
-  private static Name name(Deployment deployment) throws IOException {
-    return Name.fromString(deployment.id() + "._" + deployment.service() + "._tcp." + ZONE);
-  }
-
-  private void send(Update update) throws IOException {
-    new TSIG(TSIG.HMAC_SHA256, "lease.", SECRET).apply(update, null);
-    int code = exchange(update).getRcode();
-    if (code != Rcode.NOERROR) {
-      throw new IOException(Rcode.string(code));
-    }
   }
 
   /** Each exchange has its own socket, so a late response is never taken for the next one. */

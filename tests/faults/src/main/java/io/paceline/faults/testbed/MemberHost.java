@@ -14,7 +14,7 @@ public final class MemberHost {
   public enum Role {
     /** An agent and gateway candidate at a fixed address, through which the others join. */
     SEED,
-    /** An agent and gateway candidate that accepts DNS UPDATE, and announces its restarts. */
+    /** An agent and gateway candidate that announces its restarts. */
     AGENT,
     /** An application with the library. */
     EMBEDDED

@@ -112,7 +112,6 @@ record MemberOptions(
       options.add("--service-dir=" + ServiceFiles.of(machine, directory).folder());
       options.add("--restart-grace=0s"); // the default is 30 s if only SIGTERM makes it leave
     } else {
-      options.add("--dns-update-key-file=" + secret(machine, "tsig", LocalDns.KEY_FILE));
       options.add("--restart-grace=" + Bounds.RESTART_GRACE_MILLIS + "ms");
     }
     if (pool.datacenter().equals(BERLIN)) {

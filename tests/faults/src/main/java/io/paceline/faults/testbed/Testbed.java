@@ -180,9 +180,6 @@ public final class Testbed implements AutoCloseable {
     deploy(machine, new Service("api-" + datacenter, daemon, Check.HTTP, true));
     deploy(machine, new Service("db-" + name, ofDatabase, Check.HTTP, false));
     deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
-    if (role == Role.AGENT && showsGossip(pool)) { // the update names the member's gossip node
-      deploy(machine, new Service("lease-" + datacenter, new LocalDns(machine), Check.NONE, true));
-    }
   }
 
   /** Starts all daemons, and waits until each responds. */

@@ -3,12 +3,10 @@ package io.paceline.system.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
-import io.paceline.testing.Nsupdate;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Repository;
@@ -119,65 +117,6 @@ class LauncherIT {
                 authority)) {
       assertThat(agent.cli("register", "--name", "web", "--port", "80").exitCode()).isZero();
       await().until(() -> consul.get("/v1/catalog/service/web").contains("\"ServicePort\": 80"));
-    }
-  }
-
-  @Test
-  void serves_dns_over_tls_and_follows_a_renewal() throws IOException {
-    TestCa.Issued files = new TestCa(directory, "old-ca").issue("dns.example");
-    int port = Ports.free();
-    try (RunningAgent agent =
-        RunningAgent.start(
-            launcher,
-            directory,
-            "dot",
-            "--dns-tls",
-            "127.0.0.1:" + port,
-            "--dns-tls-cert-file",
-            files.certificate().toString(),
-            "--dns-tls-key-file",
-            files.key().toString())) {
-      var ca = new TestCa(directory, "new-ca");
-      var kdig =
-          new ProcessBuilder(
-              RealProgram.KDIG.path().toString(),
-              "@127.0.0.1#" + port,
-              "+tls-ca=" + ca.file(),
-              "+tls-hostname=dns.example",
-              "+short",
-              "dot.node.consul");
-      assertThat(PacelineJar.finish(kdig).exitCode()).as("with the old certificate").isNotZero();
-      ca.issue("dns.example", Algorithm.rsa2048); // overwrites the files
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(PacelineJar.finish(kdig).out())
-                      .isEqualToIgnoringWhitespace("127.0.0.1"));
-      agent.awaitLog("reloaded TLS files");
-    }
-  }
-
-  @Test
-  void registers_by_dns_update_and_reloads_the_keys() throws IOException {
-    Nsupdate old = Nsupdate.withNewKey(directory, "web");
-    Nsupdate renewed = Nsupdate.withNewKey(directory, "web");
-    Path keys = Files.copy(old.key(), directory.resolve("update.keys"));
-    String add = "update add a._web._tcp.dnssd.consul 0 SRV 0 0 80 u.node.consul";
-    try (RunningAgent agent =
-        RunningAgent.start(launcher, directory, "u", "--dns-update-key-file", keys.toString())) {
-      int port = Integer.parseInt(agent.dns()[1]);
-      Files.writeString(keys, "key web {");
-      assertThat(Http.send("PUT", agent.url("/v1/agent/reload"), "").body())
-          .contains("the file ends inside a key");
-      assertThat(old.send(port, add)).isEmpty();
-      assertThat(new Dig().answer(agent, "web.service.consul", "SRV"))
-          .containsExactly("1 1 80 u.node.dc1.consul.");
-
-      Files.writeString(keys, Files.readString(renewed.key()));
-      PacelineJar.finish(new ProcessBuilder("sh", "-c", "kill -HUP " + agent.pid()));
-      await().until(() -> agent.log().contains("reloaded the DNS update keys"));
-      assertThat(old.send(port, "zone dnssd.consul", add)).contains("BADSIG");
-      assertThat(renewed.send(port, add)).isEmpty();
     }
   }
 
