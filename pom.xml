@@ -32,6 +32,7 @@
     <module>catalog</module>
     <module>probes</module>
     <module>gossip-core</module>
+    <module>wan</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
     <module>consul-agentless/http</module>
@@ -728,7 +729,7 @@
               <includes>
                 io/paceline/*,
                 io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/balancer/*,
-                io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/wan/*,
+                io/paceline/gossip/*,io/paceline/gossip/cluster/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
@@ -798,7 +799,6 @@
                   <include>io.paceline.catalog.balancer</include>
                   <include>io.paceline.gossip</include>
                   <include>io.paceline.gossip.cluster</include>
-                  <include>io.paceline.gossip.wan</include>
                   <include>io.paceline.dns</include>
                   <include>io.paceline.dns.config</include>
                   <include>io.paceline.consul</include>

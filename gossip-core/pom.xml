@@ -15,8 +15,6 @@
   <properties>
     <module.name>io.paceline.gossip</module.name>
     <test.processes>4</test.processes>
-    <!-- The tests in the package wan take longest, so they start first. -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
@@ -92,6 +90,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-test-fakes</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.google.code.gson</groupId>
           <artifactId>gson</artifactId>
           <scope>test</scope>
@@ -100,17 +103,6 @@
           <!-- For io.paceline.testing.ConsulProcess. -->
           <groupId>org.testcontainers</groupId>
           <artifactId>testcontainers</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <!-- For io.paceline.testing.TestCa. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-pkitesting</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit6</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

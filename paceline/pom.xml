@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>paceline-wan</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>paceline-dnssd-bridge</artifactId>
     </dependency>
     <dependency>

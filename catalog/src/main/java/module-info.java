@@ -35,7 +35,8 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.spring,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.catalog.registry.local to
       io.paceline,
       io.paceline.consul,
@@ -60,7 +61,8 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.spring,
       io.paceline.simulator,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.catalog.source to
       io.paceline,
       io.paceline.consul,
@@ -69,11 +71,13 @@ module io.paceline.catalog {
       io.paceline.http,
       io.paceline.simulator,
       io.paceline.spring,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.catalog.footprint to
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.sidecar,
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.wan;
 }

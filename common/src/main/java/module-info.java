@@ -9,7 +9,8 @@ module io.paceline.common {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.wan;
   exports io.paceline.common.concurrent to
       io.paceline,
       io.paceline.catalog,
@@ -23,7 +24,8 @@ module io.paceline.common {
       io.paceline.quarkus,
       io.paceline.sidecar,
       io.paceline.spring,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.common.files to
       io.paceline,
       io.paceline.catalog,
@@ -37,14 +39,16 @@ module io.paceline.common {
       io.paceline.gossip,
       io.paceline.kubernetes,
       io.paceline.quarkus,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.wan;
   exports io.paceline.common.memory to
       io.paceline.catalog,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.sidecar,
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.wan;
   exports io.paceline.common.net to
       io.paceline.catalog,
       io.paceline.consul,
@@ -57,14 +61,16 @@ module io.paceline.common {
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.kubernetes,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.wan;
   exports io.paceline.common.tls to
       io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.wan;
   exports io.paceline.common.validation to
       io.paceline,
       io.paceline.catalog,
@@ -78,5 +84,6 @@ module io.paceline.common {
       io.paceline.probes,
       io.paceline.quarkus,
       io.paceline.sidecar,
-      io.paceline.spring;
+      io.paceline.spring,
+      io.paceline.wan;
 }

@@ -22,12 +22,12 @@ module io.paceline.gossip {
 
   exports io.paceline.gossip;
   exports io.paceline.gossip.cluster;
-  exports io.paceline.gossip.wan;
 
   // Not API.
   exports io.paceline.gossip.engine to
       io.paceline.simulator,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.gossip.host to
       io.paceline,
       io.paceline.http,
@@ -37,35 +37,42 @@ module io.paceline.gossip {
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.gossip.metrics to
       io.paceline,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.wan;
   exports io.paceline.gossip.node to
-      io.paceline.testkit;
+      io.paceline,
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
       io.paceline,
-      io.paceline.sidecar;
+      io.paceline.sidecar,
+      io.paceline.wan;
   exports io.paceline.gossip.serf to
       io.paceline,
       io.paceline.http,
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.wan;
+  exports io.paceline.gossip.storage to
+      io.paceline.wan;
   exports io.paceline.gossip.swim to
-      io.paceline.simulator;
+      io.paceline.simulator,
+      io.paceline.wan;
   exports io.paceline.gossip.transport to
       io.paceline.http,
       io.paceline.sidecar,
-      io.paceline.testkit;
-  exports io.paceline.gossip.wan.engine to
-      io.paceline.simulator;
-  exports io.paceline.gossip.wan.limits to
-      io.paceline.simulator;
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.gossip.wire to
       io.paceline,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator,
-      io.paceline.testkit;
+      io.paceline.testkit,
+      io.paceline.wan;
 }

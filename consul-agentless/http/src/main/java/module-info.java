@@ -28,6 +28,8 @@ open module io.paceline.http {
   exports io.paceline.http.checks to
       io.paceline.consul.ecwid,
       io.paceline.sidecar;
+  exports io.paceline.http.cluster to
+      io.paceline.sidecar;
   exports io.paceline.http.proxy to
       io.paceline.consul.ecwid,
       io.paceline.sidecar;

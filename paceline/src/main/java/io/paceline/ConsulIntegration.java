@@ -99,7 +99,7 @@ public final class ConsulIntegration {
     catalog =
         config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
-    exported = merged.isPresent() && settings.gossip().orElseThrow().wan().isCandidate();
+    exported = merged.isPresent() && settings.wan().orElseThrow().isCandidate();
     if (node.isPresent()) {
       catalog.ifPresent(this::checkDatacenter);
     }

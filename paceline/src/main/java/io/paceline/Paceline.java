@@ -44,6 +44,7 @@ import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
+import io.paceline.wan.Wan;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceSource;
 import io.paceline.wiring.Parts;
@@ -101,6 +102,7 @@ public final class Paceline implements AutoCloseable {
 
   private final String datacenter;
   private final Optional<String> addressWithoutGossip;
+  private final Optional<Wan> wan;
   private final Optional<GossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
@@ -123,6 +125,7 @@ public final class Paceline implements AutoCloseable {
     leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
     shutdownHook =
         leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
+    wan = settings.wan().map(Wan::new);
     node = bindGossip(settings);
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
@@ -164,20 +167,20 @@ public final class Paceline implements AutoCloseable {
     return new Builder(values);
   }
 
-  private static Optional<GossipNode> bindGossip(MemberConfig settings) throws IOException {
+  private Optional<GossipNode> bindGossip(MemberConfig settings) throws IOException {
     if (settings.gossip().isEmpty()) {
       return Optional.empty();
     }
     GossipConfig config = settings.gossip().get();
     try {
-      return Optional.of(GossipNode.bind(config));
+      return Optional.of(GossipNode.bind(config, wan()));
     } catch (ListenException e) {
       if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
         throw e;
       }
       log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
       InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
-      return Optional.of(GossipNode.bind(config.toBuilder().bind(anyPort).build()));
+      return Optional.of(GossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
     }
   }
 
@@ -209,7 +212,7 @@ public final class Paceline implements AutoCloseable {
         consul.flatMap(ConsulIntegration::merged).orElseGet(() -> new MemberServiceSource(node()));
     CatalogFront shown = parts.add(CatalogFront.of(node().catalog()).withSource(source));
     if (consul.filter(ConsulIntegration::isExported).isPresent()) {
-      node().wan().exportFrom(shown); // it waits until everything is loaded
+      wan().exportFrom(shown); // it waits until everything is loaded
     }
     return shown;
   }
@@ -346,6 +349,16 @@ public final class Paceline implements AutoCloseable {
   /** Returns whether this member gossips, which it does unless it uses only Consul or agents. */
   public boolean hasGossip() {
     return node.isPresent();
+  }
+
+  /**
+   * Returns a member's links to other datacenters, for the agent. It is not API.
+   *
+   * @hidden
+   */
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
+  public Wan wan() {
+    return wan.orElseThrow();
   }
 
   /**

@@ -160,7 +160,7 @@ final class ServiceCatalogContractTest {
     Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
         throws IOException {
       Paceline far = start(gossip().dc("far").wanBind("127.0.0.1:0").wanExport("*"));
-      String address = "127.0.0.1:" + far.node().wan().address().orElseThrow().getPort();
+      String address = "127.0.0.1:" + far.node().localMember().tags().get("pl_wan");
       Paceline near = start(reader.wanBind("127.0.0.1:0").wanJoin(address));
       ServiceCatalog linked = near.catalog();
       eventually(

@@ -1,7 +1,6 @@
 package io.paceline.gossip;
 
 import com.google.auto.value.AutoValue;
-import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
@@ -25,8 +24,6 @@ import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.SeedProviders;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.gossip.wire.WireLimits;
@@ -87,8 +84,7 @@ public abstract class GossipConfig {
         .compression(true)
         .agent(false)
         .checkTargets(address -> true)
-        .serviceValidator(instance -> {})
-        .wan(WanConfig.builder().build());
+        .serviceValidator(instance -> {});
   }
 
   /**
@@ -170,9 +166,6 @@ public abstract class GossipConfig {
   /** Returns the datacenter whose Consul LAN pool the node joins. */
   public abstract Optional<String> consulLanPool();
 
-  /** Returns the settings for linking datacenters. */
-  public abstract WanConfig wan();
-
   abstract List<Bytes> keys();
 
   abstract Predicate<Member> accept();
@@ -211,8 +204,9 @@ public abstract class GossipConfig {
     return tuning().reconnectTimeout().map(dialing::withRetention).orElse(dialing);
   }
 
-  final EngineConfig.Builder engine(PeerAddress address, boolean hasKeys, int wanPort) {
-    return EngineConfig.builder(name(), address, announced(tags(), wanPort), tuning().swim())
+  final EngineConfig.Builder engine(
+      PeerAddress address, boolean hasKeys, Map<String, String> linkTags) {
+    return EngineConfig.builder(name(), address, announced(tags(), linkTags), tuning().swim())
         .serf(serf())
         .joinPolicy(joinPolicy())
         .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
@@ -231,18 +225,18 @@ public abstract class GossipConfig {
   }
 
   /**
-   * Returns the tags that are announced to peers, given the node's own tags and its bound WAN port.
+   * Returns the tags that are announced to peers, given the node's own tags and those of its links.
    *
    * @throws IllegalArgumentException if they are too large, or Consul would reject one
    */
-  final Map<String, String> announced(Map<String, String> own, int wanPort) {
+  final Map<String, String> announced(Map<String, String> own, Map<String, String> linkTags) {
     Map<String, String> all =
         new LinkedHashMap<>(
             consulLanPool()
                 .map(ConsulLanPool::new)
                 .map(pool -> pool.announced(name(), own))
                 .orElse(own));
-    all.putAll(LanPool.tags(wan(), wanPort));
+    all.putAll(linkTags);
     all.remove(CatalogProtocol.AGENT_TAG);
     if (agent()) {
       all.put(CatalogProtocol.AGENT_TAG, "1");
@@ -261,7 +255,7 @@ public abstract class GossipConfig {
 
   /** Returns the datacenter that the node announces at its start. */
   final String datacenter() {
-    return CatalogPeer.datacenter(announced(tags(), 0));
+    return CatalogPeer.datacenter(announced(tags(), Map.of()));
   }
 
   /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
@@ -298,10 +292,7 @@ public abstract class GossipConfig {
     requireNoZone(advertise().orElse(bind()).getAddress());
     security().requireEncryption(bind());
     seedProviders().forEach(this::requireSeparable);
-    announced(tags(), 65_535); // validates them together with the added tags
-    if (wan().isCandidate()) {
-      checkCandidate(wan());
-    }
+    announced(tags(), Map.of()); // validates them together with the added tags
     if (consulLanPool().isPresent() && label().isPresent()) {
       throw new IllegalArgumentException(
           "Consul's pool does not support a label: " + label().get());
@@ -321,42 +312,6 @@ public abstract class GossipConfig {
               + provider.name()
               + " also finds other clusters, so it needs a key that is"
               + " enforced (--key-file) or a label (--cluster)");
-    }
-  }
-
-  private void checkCandidate(WanConfig wan) {
-    InetAddress ip = wan.bind().orElse(bind()).getAddress();
-    if (!ip.isLoopbackAddress() && wan.caFile().isEmpty()) {
-      throw new IllegalArgumentException(
-          "the WAN port on " + DisplayText.of(ip) + " needs a CA, a certificate and a key");
-    }
-    wan.bind().ifPresent(this::requireReachableInPool);
-    for (String join : wan.join()) {
-      InetAddress literal =
-          NetUtil.createInetAddressFromIpAddressString(
-              HostAndPort.parse(join, WanConfig.DEFAULT_PORT).host());
-      if (literal != null && !literal.isLoopbackAddress() && wan.caFile().isEmpty()) {
-        throw new IllegalArgumentException(
-            "a link to " + join + " needs a CA, a certificate and a key");
-      }
-    }
-  }
-
-  /** Rejects a WAN address that members cannot reach: they dial a gateway at its gossip address. */
-  private void requireReachableInPool(InetSocketAddress wan) {
-    InetAddress ip = wan.getAddress();
-    InetAddress gossip =
-        (bind().getAddress().isAnyLocalAddress() ? advertise().orElse(bind()) : bind())
-            .getAddress();
-    if (!ip.equals(gossip) && !ip.isAnyLocalAddress()) {
-      throw new IllegalArgumentException(
-          ("WAN bind address (%s) must be the gossip address (%s) or a wildcard, because members"
-                  + " connect to it there; other datacenters dial the advertised WAN address")
-              .formatted(DisplayText.of(ip), DisplayText.of(gossip)));
-    }
-    if (wan.getPort() != 0 && wan.getPort() == bind().getPort()) {
-      throw new IllegalArgumentException(
-          "WAN port (" + wan.getPort() + ") must differ from the gossip port");
     }
   }
 
@@ -412,10 +367,7 @@ public abstract class GossipConfig {
               + WireLimits.META_BYTES
               + " bytes encoded, have "
               + bytes
-              + " including those added by the catalog"
-              + (tags.keySet().stream().anyMatch(LanPool::isWanTag)
-                  ? ", the WAN join addresses and the exports; export by prefix or tag"
-                  : ""));
+              + " including those added by the catalog");
     }
     return OrderedMap.copyOf(tags);
   }
@@ -625,12 +577,6 @@ public abstract class GossipConfig {
      * The validator must not block. Default: none.
      */
     public abstract Builder serviceValidator(Consumer<ServiceInstance> value);
-
-    /**
-     * Sets the links to other datacenters. Default: the node imports services through the gateways
-     * of its own datacenter.
-     */
-    public abstract Builder wan(WanConfig value);
 
     /**
      * Sets how long {@link GossipNode#close} waits for the drain, and then again for the leave.

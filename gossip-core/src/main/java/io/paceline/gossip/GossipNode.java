@@ -33,6 +33,7 @@ import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.AddressMonitor;
+import io.paceline.gossip.node.DatacenterLinks;
 import io.paceline.gossip.node.NodeCatalog;
 import io.paceline.gossip.node.NodeEvents;
 import io.paceline.gossip.node.NodeMetrics;
@@ -44,9 +45,6 @@ import io.paceline.gossip.serf.RequestRules;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.storage.StoredKeys;
 import io.paceline.gossip.transport.NettyDriver;
-import io.paceline.gossip.wan.Wan;
-import io.paceline.gossip.wan.node.NodeWan;
-import io.paceline.gossip.wan.node.WanMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -66,6 +64,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +86,7 @@ public final class GossipNode implements AutoCloseable {
   private final NodeStore store;
   private final NodeEvents events;
   private final NettyDriver driver;
-  private final NodeWan wan;
+  private final DatacenterLinks links;
   private final NodeCatalog catalog;
   private final NodeQueries queries;
   private final ClusterKeyring keyring;
@@ -99,20 +98,20 @@ public final class GossipNode implements AutoCloseable {
   /** Whether gossip has started. Before that, a leave would notify no peer. */
   private volatile boolean gossiping;
 
-  private GossipNode(GossipConfig config, NodeStore store) throws IOException {
+  private GossipNode(GossipConfig config, NodeStore store, DatacenterLinks links)
+      throws IOException {
     this.config = config;
     this.store = store;
     this.events = new NodeEvents(store, this::onNameLost);
-    List<String> lastDatacenters = store.lastDatacenters();
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
-    this.wan = new NodeWan(config.wan(), driver, events, store, lastDatacenters);
+    this.links = links;
     this.catalog =
         new NodeCatalog(
             config.name(),
             driver,
             events,
-            wan,
+            links.catalogs(),
             store,
             config.checkTargets(),
             config.serviceValidator());
@@ -121,7 +120,7 @@ public final class GossipNode implements AutoCloseable {
             config.tags(),
             tags ->
                 driver.command(
-                    new Command.SetTags(config.announced(tags, wan.port())), () -> null));
+                    new Command.SetTags(config.announced(tags, links.tags())), () -> null));
     this.rules = new RequestRules(config.serf(), config.name());
     this.queries = new NodeQueries(driver, events, rules);
     this.keyring = new ClusterKeyring(queries, keys.isPresent());
@@ -133,18 +132,18 @@ public final class GossipNode implements AutoCloseable {
             config.joinPolicy()::allows,
             driver,
             events,
-            wan::onAddressReplaced);
+            links::onAddressReplaced);
 
     try {
       PeerAddress address = addresses.choose();
       config.requireAllowed("address", address.ip());
       config.security().warnIfOpen(driver.address(), keys.isPresent());
-      wan.bind(config.datacenter());
+      links.bind(config.datacenter(), new DatacenterLinks.NodeParts(driver, events, store));
       startEngine(keys, address);
       addresses.start();
     } catch (IOException | RuntimeException e) {
       catalog.close();
-      wan.close();
+      links.close();
       driver.close();
       throw e;
     }
@@ -154,7 +153,7 @@ public final class GossipNode implements AutoCloseable {
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
     EngineConfig engineConfig =
         config
-            .engine(address, stored.isPresent(), wan.port())
+            .engine(address, stored.isPresent(), links.tags())
             .lastEpoch(store.lastEpoch())
             .startTime(Instant.now())
             .build();
@@ -200,6 +199,12 @@ public final class GossipNode implements AutoCloseable {
    * fail.
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
+    return bind(config, DatacenterLinks.NONE);
+  }
+
+  /** Like {@link #bind(GossipConfig)}, for a node with links to other datacenters. */
+  @SuppressWarnings("exports")
+  public static GossipNode bind(GossipConfig config, DatacenterLinks links) throws IOException {
     RequiredLibraries.of("gossip")
         .requireNetty()
         .requireEpoll()
@@ -207,7 +212,7 @@ public final class GossipNode implements AutoCloseable {
     config.requireReachableSeeds();
     NodeStore store = NodeStore.open(config.name(), config.dataDirectory(), config.agent());
     try {
-      return OwnedThreads.startAside(() -> new GossipNode(config, store));
+      return OwnedThreads.startAside(() -> new GossipNode(config, store, links));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -222,7 +227,7 @@ public final class GossipNode implements AutoCloseable {
     gossiping = true;
     store.onGossipStarted();
     driver.receive();
-    wan.start();
+    links.start();
     if (config.hasSeeds()) {
       join(
           new Command.Join(config.withPort(config.seeds()), config.providers().kinds()),
@@ -438,11 +443,6 @@ public final class GossipNode implements AutoCloseable {
     return queries.handle(name, handler, executor);
   }
 
-  /** Returns the links to other datacenters. */
-  public Wan wan() {
-    return wan;
-  }
-
   /** Returns the keys of the whole cluster. */
   public ClusterKeyring keyring() {
     return keyring;
@@ -518,8 +518,11 @@ public final class GossipNode implements AutoCloseable {
    * use {@link GossipMeters}.
    */
   public CompletableFuture<List<Metric>> metrics() {
-    return WanMetrics.after(
-        driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog)), wan);
+    return driver
+        .read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog))
+        .thenCombine(
+            links.metrics(),
+            (own, linked) -> Stream.concat(own.stream(), linked.stream()).toList());
   }
 
   /**
@@ -628,7 +631,7 @@ public final class GossipNode implements AutoCloseable {
         () -> {
           addresses.close();
           catalog.close();
-          wan.close();
+          links.close();
           driver.command(new Command.Stop(), () -> null);
           driver.close();
           events.close();

@@ -1,22 +1,15 @@
 package io.paceline.gossip;
 
 import io.paceline.gossip.replication.CatalogFuzz;
-import io.paceline.gossip.wan.engine.WanFuzz;
 import io.paceline.gossip.wire.LzwFuzz;
 import io.paceline.gossip.wire.MsgpackFuzz;
 import io.paceline.gossip.wire.PacketFuzz;
 import io.paceline.gossip.wire.SerfFuzz;
 import io.paceline.gossip.wire.StreamFuzz;
+import io.paceline.testing.FuzzRules;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -24,39 +17,14 @@ import org.junit.jupiter.api.TestFactory;
  * found a fault. docs/testing.md says how to look for more.
  */
 final class FuzzCorpusTest {
-  private static final Path CORPUS = Path.of("src", "test", "fuzz");
-
   @TestFactory
-  Stream<DynamicNode> every_input_is_read_or_refused() {
+  Stream<DynamicNode> every_input_is_read_or_refused() throws IOException {
     return Stream.of(
-        target("PacketFuzz", PacketFuzz::fuzzerTestOneInput),
-        target("StreamFuzz", StreamFuzz::fuzzerTestOneInput),
-        target("MsgpackFuzz", MsgpackFuzz::fuzzerTestOneInput),
-        target("LzwFuzz", LzwFuzz::fuzzerTestOneInput),
-        target("WanFuzz", WanFuzz::fuzzerTestOneInput),
-        target("SerfFuzz", SerfFuzz::fuzzerTestOneInput),
-        target("CatalogFuzz", CatalogFuzz::fuzzerTestOneInput));
-  }
-
-  private static DynamicNode target(String name, Consumer<byte[]> target) {
-    return DynamicContainer.dynamicContainer(
-        name, inputs(name).stream().map(file -> replay(file, target)));
-  }
-
-  private static DynamicTest replay(Path file, Consumer<byte[]> target) {
-    return DynamicTest.dynamicTest(
-        file.getFileName().toString(), () -> target.accept(Files.readAllBytes(file)));
-  }
-
-  private static List<Path> inputs(String target) {
-    try (Stream<Path> files = Files.list(CORPUS.resolve(target))) {
-      List<Path> inputs = new ArrayList<>(files.sorted().toList());
-      if (inputs.isEmpty()) {
-        throw new AssertionError("no inputs for " + target);
-      }
-      return inputs;
-    } catch (IOException e) {
-      throw new AssertionError("no corpus for " + target, e);
-    }
+        FuzzRules.replay("PacketFuzz", PacketFuzz::fuzzerTestOneInput),
+        FuzzRules.replay("StreamFuzz", StreamFuzz::fuzzerTestOneInput),
+        FuzzRules.replay("MsgpackFuzz", MsgpackFuzz::fuzzerTestOneInput),
+        FuzzRules.replay("LzwFuzz", LzwFuzz::fuzzerTestOneInput),
+        FuzzRules.replay("SerfFuzz", SerfFuzz::fuzzerTestOneInput),
+        FuzzRules.replay("CatalogFuzz", CatalogFuzz::fuzzerTestOneInput));
   }
 }

@@ -91,7 +91,7 @@ final class GossipConfigTest {
     GossipConfig config = GossipConfig.lan("a").tag("team", "x").consulLanPool("dc1").build();
 
     assertThat(config.tags()).containsOnlyKeys("team");
-    Map<String, String> announced = config.announced(config.tags(), 0);
+    Map<String, String> announced = config.announced(config.tags(), Map.of());
     assertThat(announced)
         .containsEntry("role", "node")
         .containsEntry("dc", "dc1")
@@ -101,9 +101,9 @@ final class GossipConfigTest {
     assertThat(announced.get("build")).startsWith("1.14.11");
     String id = String.valueOf(announced.get("id"));
     assertThat(UUID.fromString(id)).hasToString(id);
-    assertThat(config.toBuilder().name("b").build().announced(Map.of(), 0).get("id"))
+    assertThat(config.toBuilder().name("b").build().announced(Map.of(), Map.of()).get("id"))
         .isNotEqualTo(id);
-    assertThat(config.announced(Map.of(), 0).get("id")).as("after a restart").isEqualTo(id);
+    assertThat(config.announced(Map.of(), Map.of()).get("id")).as("after a restart").isEqualTo(id);
     assertThat(config.toBuilder().build()).isEqualTo(config);
   }
 

@@ -5,12 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.wan.WanConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -144,31 +141,6 @@ final class GossipMetersTest {
       assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value())
           .isEqualTo(1);
     }
-  }
-
-  @Test
-  void the_meters_of_a_link_end_with_it() throws IOException {
-    WanConfig.Builder wan =
-        WanConfig.builder().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    GossipNode far = start(GossipConfig.local("far").tag("dc", "west").wan(wan.build()));
-    wan.join(List.of("127.0.0.1:" + far.wan().address().orElseThrow().getPort()));
-    GossipNode near = start(GossipConfig.local("near").wan(wan.build()));
-    await().until(() -> !near.wan().datacenters().isEmpty());
-    SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GossipMeters(near).bindTo(registry);
-
-    assertThat(registry.get("paceline.wan.link.bytes").tag("peer", "far").functionCounter().count())
-        .isPositive();
-    assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value())
-        .isPositive();
-
-    far.abort();
-    await()
-        .untilAsserted(
-            () -> {
-              assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);
-              assertThat(registry.find("paceline.wan.link.bytes").meters()).isEmpty();
-            });
   }
 
   @Test

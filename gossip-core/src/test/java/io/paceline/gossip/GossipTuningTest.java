@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class GossipTuningTest {
@@ -29,7 +30,7 @@ final class GossipTuningTest {
             .build();
     GossipConfig config = GossipConfig.lan("a").tuning(tuning.toBuilder().build()).build();
 
-    assertThat(config.engine(PeerAddress.of(config.bind()), false, 0).build().swim())
+    assertThat(config.engine(PeerAddress.of(config.bind()), false, Map.of()).build().swim())
         .isEqualTo(
             new SwimConfig(
                 new SwimConfig.Probe(ofSeconds(10), ofSeconds(9), 11, false, 12),

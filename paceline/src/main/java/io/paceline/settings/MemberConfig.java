@@ -4,12 +4,14 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.wan.config.WanConfig;
 import java.util.Optional;
 
 /**
  * The complete configurations of a member's parts.
  *
  * @param gossip absent if Consul or an agent is the only source
+ * @param wan present if gossip is
  * @param anyPort whether gossip may take a free port if its own is in use
  * @param address the address of this process, if there is no gossip to choose it
  * @param agents present if the process is not a member, and uses agents instead
@@ -18,6 +20,7 @@ public record MemberConfig(
     String name,
     String datacenter,
     Optional<GossipConfig> gossip,
+    Optional<WanConfig> wan,
     boolean anyPort,
     Optional<String> address,
     Optional<DnsConfig> dns,

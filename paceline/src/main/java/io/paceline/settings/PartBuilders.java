@@ -8,7 +8,7 @@ import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.wan.config.WanConfig;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

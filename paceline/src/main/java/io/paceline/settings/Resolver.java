@@ -20,10 +20,11 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.gossip.wan.WanConfig;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.TlsFiles;
 import io.paceline.seeds.SeedSyntax;
+import io.paceline.wan.WanRules;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -153,6 +154,7 @@ public final class Resolver {
             : LocalAddress.loopback(port);
     InetSocketAddress bind =
         values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
+    WanConfig wan = exporting(wan(bind.getAddress()), consul);
     GossipConfig config = withStableName(gossip(bind));
     // A customization may have set the tag.
     String dc =
@@ -160,10 +162,13 @@ public final class Resolver {
     // An advertised port does not lead to another one.
     boolean anyPort =
         !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
+    GossipConfig announced = announcing(config, dc, consul);
+    WanRules.check(wan, announced);
     return new MemberConfig(
         config.name(),
         dc,
-        Optional.of(announcing(config, dc, consul)),
+        Optional.of(announced),
+        Optional.of(wan),
         anyPort,
         Optional.empty(),
         dns(consul),
@@ -190,7 +195,7 @@ public final class Resolver {
   }
 
   private GossipConfig gossip(InetSocketAddress bind) throws IOException {
-    GossipConfig.Builder gossip = builders.gossip.bind(bind).wan(wan(bind.getAddress()));
+    GossipConfig.Builder gossip = builders.gossip.bind(bind);
     requireEncryption(bind.getAddress());
     requireOneDatacenter();
     values.naming(
@@ -259,17 +264,13 @@ public final class Resolver {
     return config.toBuilder().name(defaultName(stable)).build();
   }
 
-  /** Adds what peers and gateways must know of the other parts. */
+  /** Adds what peers must know of the other parts. */
   private static GossipConfig announcing(
       GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
     if (consul.filter(AgentlessConfig::register).isPresent()) {
       complete.tag(ClusterMember.ACCESS_TAG, datacenter);
       complete.serviceValidator(gossip.serviceValidator().andThen(RegistrySync::requireValid));
-    }
-    WanConfig wan = gossip.wan();
-    if (wan.isCandidate() && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
-      complete.wan(wan.toBuilder().externalSource(true).build());
     }
     return complete.build();
   }
@@ -301,6 +302,12 @@ public final class Resolver {
               .formatted(DisplayText.of(ip), values.names(files)));
     }
     return plain;
+  }
+
+  /** Makes a gateway candidate export Consul's services too, if its catalog shows them. */
+  private static WanConfig exporting(WanConfig wan, Optional<AgentlessConfig> consul) {
+    boolean showsConsul = consul.filter(AgentlessConfig::showsConsul).isPresent();
+    return wan.toBuilder().externalSource(wan.isCandidate() && showsConsul).build();
   }
 
   /** Finds a certificate that other gateways would reject, before any port is bound. */
@@ -454,6 +461,7 @@ public final class Resolver {
         name,
         datacenter,
         Optional.empty(),
+        Optional.empty(),
         false,
         Optional.of(addressInConsul(consul)),
         dns(Optional.of(consul)),
@@ -501,6 +509,7 @@ public final class Resolver {
     return new MemberConfig(
         name,
         datacenter,
+        Optional.empty(),
         Optional.empty(),
         false,
         Optional.of(

@@ -56,7 +56,7 @@ public final class Application {
   }
 
   private static Paceline linkedTo(Paceline gateway, Path tls) throws IOException {
-    String address = text(gateway.node().wan().address().orElseThrow());
+    String address = "127.0.0.1:" + gateway.node().localMember().tags().get("pl_wan");
     return gateway("berlin", tls).wanJoin(address).start();
   }
 

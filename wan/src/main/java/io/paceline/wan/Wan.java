@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.node;
+package io.paceline.wan;
 
 import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
@@ -18,18 +18,15 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.engine.EngineEvent;
-import io.paceline.gossip.node.NodeEvents;
-import io.paceline.gossip.storage.NodeStore;
+import io.paceline.gossip.node.DatacenterLinks;
 import io.paceline.gossip.transport.EngineOwner;
-import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.NodeState;
-import io.paceline.gossip.wan.Wan;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.LanPool;
-import io.paceline.gossip.wan.engine.WanEngine;
-import io.paceline.gossip.wan.transport.WanDriver;
-import io.paceline.gossip.wan.transport.WanTls;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.LanPool;
+import io.paceline.wan.engine.WanEngine;
+import io.paceline.wan.engine.WanStatus;
+import io.paceline.wan.transport.WanDriver;
+import io.paceline.wan.transport.WanTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,24 +36,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds a node's members, catalog and imports to its WAN engine, and publishes the results. The
- * engine starts when the pool has a candidate for gateway.
+ * A node's links to other datacenters; see {@code docs/reference/datacenters.md}. It feeds the
+ * node's members, catalog and imports to a {@link WanEngine}, and publishes the results. It is idle
+ * until the node's datacenter has a gateway candidate.
+ *
+ * <p>Pass an instance to one gossip node, which binds, starts and closes it. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
-public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoCloseable {
+public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private final WanConfig config;
-
-  private final NettyDriver node;
-  private final NodeEvents events;
-  private final NodeStore store;
-  private final List<String> stored;
   private final ImportedNames names;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean feedDue = new AtomicBoolean();
 
+  private volatile @Nullable NodeParts node;
+  private volatile List<String> stored = List.of();
   private volatile @Nullable WanDriver driver;
   private volatile Optional<InetSocketAddress> address = Optional.empty();
   private volatile List<RemoteDatacenter> datacenters = List.of();
@@ -81,15 +79,8 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   /** The last pool, cached so that a status reads only the members that have changed since. */
   private volatile @Nullable LanPool idlePool;
 
-  /** Creates the component. {@code stored} is the store's {@link NodeStore#lastDatacenters}. */
-  public NodeWan(
-      WanConfig config, NettyDriver node, NodeEvents events, NodeStore store, List<String> stored) {
+  public Wan(WanConfig config) {
     this.config = config;
-
-    this.node = node;
-    this.events = events;
-    this.store = store;
-    this.stored = stored;
     this.freshness = config.isCandidate() ? WanEngine.PENDING : Freshness.CURRENT;
     this.names =
         new ImportedNames(this::hasInstances, this::isPending, System::nanoTime, this::feedSoon);
@@ -98,16 +89,23 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     }
   }
 
-  /** Binds the WAN port of a candidate. Call it before the gossip engine starts. */
-  public void bind(String datacenter) throws IOException {
-    events.feed(this);
+  @Override
+  public RemoteCatalogs catalogs() {
+    return this;
+  }
+
+  @Override
+  public void bind(String datacenter, NodeParts parts) throws IOException {
+    node = parts;
+    stored = parts.store().lastDatacenters();
+    parts.events().feed(this);
     if (!config.isCandidate()) {
       return;
     }
     Optional<WanTls> tls = WanTls.read(config, datacenter);
-    WanDriver created = new WanDriver(node, tls, this::publish);
+    WanDriver created = new WanDriver(parts.driver(), tls, this::publish);
     driver = created;
-    InetAddress ip = node.address().getAddress();
+    InetAddress ip = parts.driver().address().getAddress();
     InetSocketAddress usual = new InetSocketAddress(ip, WanConfig.DEFAULT_PORT);
     try {
       address = Optional.of(created.bind(config.bind().orElse(usual)));
@@ -119,7 +117,11 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     }
   }
 
-  /** Moves the WAN port, if it is bound to the address that this host has lost. */
+  private NodeParts node() {
+    return requireNonNull(node, "the links are not bound");
+  }
+
+  @Override
   public void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException {
     if (address.filter(bound -> bound.getAddress().equals(lost)).isPresent()) {
       InetSocketAddress moved = new InetSocketAddress(next, port());
@@ -129,10 +131,16 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   }
 
   /** Returns the bound port, or 0 if there is none. */
-  public int port() {
+  private int port() {
     return address.isPresent() ? address.get().getPort() : 0;
   }
 
+  @Override
+  public Map<String, String> tags() {
+    return LanPool.tags(config, port());
+  }
+
+  @Override
   public void start() {
     started = true;
     feedSoon();
@@ -148,7 +156,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
         freshness = WanEngine.PENDING;
         listeners.forEach(Runnable::run);
       }
-      driver = new WanDriver(node, Optional.empty(), this::publish);
+      driver = new WanDriver(node().driver(), Optional.empty(), this::publish);
       feedSoon();
     }
   }
@@ -171,9 +179,9 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
 
   private void feed(WanDriver running) {
     feedDue.set(false);
-    NodeState state = events.state();
+    NodeState state = node().events().state();
     if (members == null) {
-      running.start(config, pool(state), stored, store::keepDatacenters);
+      running.start(config, pool(state), stored, node().store()::keepDatacenters);
     } else if (members != state.members()) {
       running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
     }
@@ -204,12 +212,12 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
   }
 
   private boolean isJoined() {
-    return !events.state().catalog().freshness().isUnknown();
+    return !node().events().state().catalog().freshness().isUnknown();
   }
 
   private CatalogSnapshot local() {
     CatalogSource external = source;
-    return external == null ? events.state().catalog() : external.snapshot();
+    return external == null ? node().events().state().catalog() : external.snapshot();
   }
 
   private void publish(WanEngine engine) {
@@ -254,7 +262,13 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     return Cause.LOADING.explains(freshness);
   }
 
-  @Override
+  /**
+   * Returns whether the node has finished starting: it has joined its cluster, knows the linked
+   * datacenters, and has the services of {@link WanConfig#imports}. Datacenters that do not respond
+   * delay this by at most 20 seconds. Once the node has finished starting, the result stays true.
+   * It is also true while the node cannot find its cluster, because there is nothing to wait for
+   * then.
+   */
   public boolean isReady() {
     if (!ready && isJoined()) {
       ready = !isLoading(freshness) && config.imports().stream().noneMatch(this::isPending);
@@ -267,7 +281,7 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
    * it has nothing to wait for.
    */
   private boolean hasMissedItsCluster() {
-    Freshness pool = events.state().catalog().freshness();
+    Freshness pool = node().events().state().catalog().freshness();
     return pool.isUnknown() && !isLoading(pool);
   }
 
@@ -297,12 +311,22 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     return () -> listeners.remove(onChange);
   }
 
-  @Override
+  /**
+   * Returns the address of the bound WAN port, or empty if this node is not a gateway candidate.
+   */
   public Optional<InetSocketAddress> address() {
     return address;
   }
 
-  @Override
+  /**
+   * Exports services from the given catalog instead of the gossip catalog. Call this method once,
+   * when that catalog has loaded; until then, the node does not serve as a gateway. While the
+   * catalog is not current, other datacenters use the second gateway, or else mark this datacenter
+   * stale.
+   *
+   * @throws IllegalStateException if {@link WanConfig.Builder#externalSource} is not set, or if
+   *     this method was called before
+   */
   public synchronized void exportFrom(ServiceCatalog external) {
     if (!config.externalSource() || source != null) {
       throw new IllegalStateException("exportFrom needs externalSource(true), and is called once");
@@ -313,11 +337,14 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
     feedSoon();
   }
 
-  @Override
+  /**
+   * Returns the gateways, links and problems. The future fails with {@link IllegalStateException}
+   * if the node is closed.
+   */
   public CompletableFuture<WanStatus> status() {
     WanDriver running = driver;
     if (closed) {
-      return CompletableFuture.failedFuture(node.stopped());
+      return CompletableFuture.failedFuture(node().driver().stopped());
     }
     return running == null
         ? CompletableFuture.completedFuture(idleStatus())
@@ -326,14 +353,23 @@ public final class NodeWan implements Wan, RemoteCatalogs, EngineOwner, AutoClos
             .thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
   }
 
+  @Override
+  public CompletableFuture<List<Metric>> metrics() {
+    return status()
+        .thenApply(
+            status ->
+                Stream.concat(WanMetrics.of(status, this).stream(), certificateMetrics().stream())
+                    .toList());
+  }
+
   /** Returns the metrics that tell when the WAN certificates expire. */
-  List<Metric> certificateMetrics() {
+  private List<Metric> certificateMetrics() {
     WanDriver running = driver;
     return running == null ? List.of() : running.metrics();
   }
 
   private WanStatus idleStatus() {
-    NodeState state = events.state();
+    NodeState state = node().events().state();
     LanPool last = idlePool;
     LanPool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
     idlePool = pool;

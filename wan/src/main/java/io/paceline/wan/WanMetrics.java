@@ -1,25 +1,23 @@
-package io.paceline.gossip.wan.node;
+package io.paceline.wan;
 
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 import static io.paceline.gossip.metrics.MetricFamily.duration;
 import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
-import io.paceline.gossip.wan.Wan;
-import io.paceline.gossip.wan.WanStatus;
+import io.paceline.wan.engine.WanStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /** Gathers the metrics of links to other datacenters under their names. Not thread-safe. */
-public final class WanMetrics {
+final class WanMetrics {
   private static final MetricFamily MEMBERS =
       gauge("paceline.wan.members", "Members of each datacenter, including the local one.")
           .tag("datacenter");
@@ -75,22 +73,11 @@ public final class WanMetrics {
 
   private final List<Metric> metrics = new ArrayList<>();
 
-  /** Returns the node's other metrics, followed by those of the links. */
-  public static CompletableFuture<List<Metric>> after(
-      CompletableFuture<List<Metric>> others, NodeWan wan) {
-    return others.thenCombine(
-        wan.status(),
-        (first, status) ->
-            Stream.of(first, of(status, wan), wan.certificateMetrics())
-                .flatMap(List::stream)
-                .toList());
-  }
-
   /**
    * Returns the metrics. There are none while the node knows no gateway, no other datacenter and no
    * problem.
    */
-  private static List<Metric> of(WanStatus status, Wan wan) {
+  static List<Metric> of(WanStatus status, RemoteCatalogs wan) {
     boolean known = wan.freshness().isCurrent();
     List<RemoteDatacenter> remotes = wan.datacenters();
     if (known && status.gateways().isEmpty() && remotes.isEmpty() && status.problems().isEmpty()) {

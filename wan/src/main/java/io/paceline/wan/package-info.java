@@ -1,8 +1,8 @@
 /**
- * The settings and the state of the links between datacenters. The packages below implement the
- * links.
+ * Connects a gossip node to the links between datacenters. Start with {@link io.paceline.wan.Wan}.
+ * Not API.
  */
 @NullMarked
-package io.paceline.gossip.wan;
+package io.paceline.wan;
 
 import org.jspecify.annotations.NullMarked;

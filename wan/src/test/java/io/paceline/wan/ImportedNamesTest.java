@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.node;
+package io.paceline.wan;
 
 import static io.paceline.catalog.source.CatalogSource.ALL;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,14 +1,19 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan;
+
+import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.WanStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -18,11 +23,11 @@ abstract class WanFixture {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  private final List<GossipNode> nodes = new ArrayList<>();
+  private final Map<GossipNode, Wan> nodes = new LinkedHashMap<>();
 
   @AfterEach
   void stop() {
-    nodes.forEach(GossipNode::abort);
+    nodes.keySet().forEach(GossipNode::abort);
   }
 
   /** Each pool has its own key and label. */
@@ -31,7 +36,7 @@ abstract class WanFixture {
     return GossipConfig.lan(name).bind(ANY_PORT).tag("dc", datacenter).key(key).label(datacenter);
   }
 
-  static GossipConfig.Builder peer(GossipNode seed, String name) {
+  GossipConfig.Builder peer(GossipNode seed, String name) {
     return member(status(seed).datacenter(), name).seeds("127.0.0.1:" + seed.address().getPort());
   }
 
@@ -39,27 +44,38 @@ abstract class WanFixture {
     return WanConfig.builder().bind(ANY_PORT);
   }
 
-  static List<String> at(GossipNode node) {
-    return List.of("localhost:" + node.wan().address().orElseThrow().getPort());
+  List<String> at(GossipNode node) {
+    return List.of("localhost:" + wan(node).address().orElseThrow().getPort());
   }
 
   GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.build());
-    nodes.add(node);
+    return start(config, WanConfig.builder().build());
+  }
+
+  GossipNode start(GossipConfig.Builder config, WanConfig links) throws IOException {
+    WanRules.check(links, config.build());
+    Wan wan = new Wan(links);
+    GossipNode node = GossipNode.bind(config.build(), wan);
+    nodes.put(node, wan);
+    node.startGossip();
     return node;
   }
 
-  static WanStatus status(GossipNode node) {
-    return node.wan().status().join();
+  Wan wan(GossipNode node) {
+    return requireNonNull(nodes.get(node));
   }
 
-  static int imported(GossipNode node, String service) {
-    return node.wan().datacenters().stream()
+  WanStatus status(GossipNode node) {
+    return wan(node).status().join();
+  }
+
+  int imported(GossipNode node, String service) {
+    return wan(node).datacenters().stream()
         .mapToInt(each -> each.catalog().service(service).entries().size())
         .sum();
   }
 
-  static void awaitProblem(GossipNode node, String text) {
+  void awaitProblem(GossipNode node, String text) {
     await(() -> status(node).problems().toString().contains(text));
   }
 

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,10 +25,10 @@ final class WanLimitsTest extends WanFixture {
   @Test
   @Promise({"W3", "L6"})
   void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
-    GossipNode gateway = start(member("west", "w").label("").wan(candidate().build()));
+    GossipNode gateway = start(member("west", "w").label(""), candidate().build());
     List<Socket> sockets = new ArrayList<>();
     try {
-      int port = gateway.wan().address().orElseThrow().getPort();
+      int port = wan(gateway).address().orElseThrow().getPort();
       sockets.add(new Socket(ANY_PORT.getAddress(), port));
       sockets.get(0).getOutputStream().write(PLAIN_POOL_FRAME);
       await(() -> hasFault(gateway, "WAN connection rejected"));
@@ -56,12 +56,11 @@ final class WanLimitsTest extends WanFixture {
   void a_pool_without_a_key_rejects_a_loopback_address_that_no_member_has() throws Exception {
     InetSocketAddress bind =
         new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);
-    GossipNode gateway =
-        start(GossipConfig.lan("w").bind(bind).wan(candidate().bind(bind).build()));
+    GossipNode gateway = start(GossipConfig.lan("w").bind(bind), candidate().bind(bind).build());
 
     try (Socket proxy = new Socket()) {
       proxy.bind(ANY_PORT);
-      proxy.connect(gateway.wan().address().orElseThrow());
+      proxy.connect(wan(gateway).address().orElseThrow());
       proxy.getOutputStream().write(PLAIN_POOL_FRAME);
       await(() -> hasFault(gateway, "WAN connection rejected"));
     }
@@ -70,8 +69,7 @@ final class WanLimitsTest extends WanFixture {
   @Test
   @Promise({"L6", "L8"})
   void closes_a_link_whose_peer_does_not_read() throws Exception {
-    GossipNode gateway =
-        start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
+    GossipNode gateway = start(member("west", "w"), candidate().exports(List.of("web")).build());
     gateway
         .registry()
         .register(
@@ -86,7 +84,7 @@ final class WanLimitsTest extends WanFixture {
     String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
 
     try (Socket peer =
-        new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {
+        new Socket(ANY_PORT.getAddress(), wan(gateway).address().orElseThrow().getPort())) {
       peer.getOutputStream().write(HexFormat.of().parseHex(hello + subscribe.repeat(4_000)));
       await(() -> hasFault(gateway, "WAN link too slow"));
       await(() -> status(gateway).links().isEmpty());

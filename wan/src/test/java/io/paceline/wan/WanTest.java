@@ -1,13 +1,17 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipMeters;
 import io.paceline.gossip.GossipNode;
 import io.paceline.testing.Interop;
+import io.paceline.wan.config.WanConfig;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -15,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +30,10 @@ final class WanTest extends WanFixture {
   @Test
   void loopback_needs_no_certificates_and_another_catalog_can_be_exported() throws Exception {
     GossipNode other = start(member("west", "other"));
-    GossipNode origin = start(member("west", "w").wan(candidate().externalSource(true).build()));
+    GossipNode origin = start(member("west", "w"), candidate().externalSource(true).build());
     GossipNode importer =
-        start(member("east", "e").wan(candidate().join(at(origin)).imports(List.of("*")).build()));
-    origin.wan().exportFrom(other.catalog());
+        start(member("east", "e"), candidate().join(at(origin)).imports(List.of("*")).build());
+    wan(origin).exportFrom(other.catalog());
     CompletableFuture<Void> seen = new CompletableFuture<>();
     importer
         .catalog()
@@ -39,7 +44,7 @@ final class WanTest extends WanFixture {
               }
             },
             Runnable::run);
-    await(() -> !importer.wan().datacenters().isEmpty());
+    await(() -> !wan(importer).datacenters().isEmpty());
 
     other
         .registry()
@@ -47,13 +52,13 @@ final class WanTest extends WanFixture {
         .join();
 
     seen.get(1, TimeUnit.MINUTES);
-    assertThatThrownBy(() -> origin.wan().exportFrom(other.catalog()))
+    assertThatThrownBy(() -> wan(origin).exportFrom(other.catalog()))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
   void a_member_in_another_datacenter_than_its_gateways_says_so() throws Exception {
-    GossipNode gateway = start(member("west", "w").wan(candidate().build()));
+    GossipNode gateway = start(member("west", "w"), candidate().build());
 
     awaitProblem(start(peer(gateway, "m").tag("dc", "wets")), "gateways of its pool are in west");
   }
@@ -63,7 +68,7 @@ final class WanTest extends WanFixture {
     List<String> gossip =
         List.of("127.0.0.1:" + start(member("west", "w").label("")).address().getPort());
 
-    GossipNode east = start(member("east", "e").wan(candidate().join(gossip).build()));
+    GossipNode east = start(member("east", "e"), candidate().join(gossip).build());
     assertThat(east.catalog().lookup("web").isUnknown()).isTrue();
 
     awaitProblem(east, "not the gossip port");
@@ -76,9 +81,9 @@ final class WanTest extends WanFixture {
   void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
     WanConfig.Builder wan =
         WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
-    GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west").wan(wan.build()));
-    wan.join(List.of(text(origin.wan().address().orElseThrow())));
-    GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0).wan(wan.build()));
+    GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west"), wan.build());
+    wan.join(List.of(text(wan(origin).address().orElseThrow())));
+    GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0), wan.build());
     GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
 
     origin.registry().register(ServiceInstance.builder("web").port(0).build()).join();
@@ -90,12 +95,12 @@ final class WanTest extends WanFixture {
   @Test
   void other_datacenters_dial_the_advertised_address_and_members_do_not() throws Exception {
     try (ServerSocket advertised = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
-      GossipNode west = start(member("west", "w").wan(candidate().build()));
+      GossipNode west = start(member("west", "w"), candidate().build());
       WanConfig behindNat =
           candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
-      GossipNode gateway = start(member("east", "e1").wan(behindNat));
+      GossipNode gateway = start(member("east", "e1"), behindNat);
       GossipNode plain = start(peer(gateway, "e2"));
-      await(() -> !plain.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
+      await(() -> !wan(plain).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
 
       gateway.abort();
 
@@ -106,28 +111,28 @@ final class WanTest extends WanFixture {
 
   @Test
   void a_datacenter_that_is_closed_says_goodbye() throws Exception {
-    GossipNode west = start(member("west", "w").wan(candidate().build()));
-    GossipNode east = start(member("east", "e").wan(candidate().join(at(west)).build()));
-    await(() -> !east.wan().datacenters().isEmpty());
+    GossipNode west = start(member("west", "w"), candidate().build());
+    GossipNode east = start(member("east", "e"), candidate().join(at(west)).build());
+    await(() -> !wan(east).datacenters().isEmpty());
 
     west.close();
 
-    await(() -> east.wan().datacenters().isEmpty());
+    await(() -> wan(east).datacenters().isEmpty());
   }
 
   @Test
   void a_candidate_remembers_the_datacenters_in_its_data_directory(@TempDir Path dir)
       throws Exception {
-    GossipNode west = start(member("west", "w").wan(candidate().build()));
-    GossipConfig.Builder config =
-        member("east", "e").dataDirectory(dir).wan(candidate().join(at(west)).build());
-    GossipNode east = start(config);
-    await(() -> !east.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
+    GossipNode west = start(member("west", "w"), candidate().build());
+    GossipConfig.Builder config = member("east", "e").dataDirectory(dir);
+    WanConfig wan = candidate().join(at(west)).build();
+    GossipNode east = start(config, wan);
+    await(() -> !wan(east).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
     west.abort();
     await(() -> dir.resolve("datacenters").toFile().length() > 60); // more than the pool's id
     east.abort();
 
-    GossipNode again = start(config);
+    GossipNode again = start(config, wan);
 
     await(() -> again.catalog().snapshot().remote("west").isPresent());
     assertThat(again.catalog().lookup("web").isUnknown()).isTrue();
@@ -137,13 +142,35 @@ final class WanTest extends WanFixture {
   void a_first_gateway_whose_link_is_down_leaves_the_answers_of_its_peers_current()
       throws Exception {
     GossipNode plain = start(member("east", "plain"));
-    await(plain.wan()::isReady);
+    await(wan(plain)::isReady);
 
     List<String> seed = List.of("127.0.0.1:" + plain.address().getPort());
-    start(member("east", "e").seeds(seed).wan(candidate().join(List.of("127.0.0.1:1")).build()));
+    start(member("east", "e").seeds(seed), candidate().join(List.of("127.0.0.1:1")).build());
     await(() -> !status(plain).gateways().isEmpty());
 
     assertThat(plain.catalog().lookup("typo").isAbsent()).isTrue();
+  }
+
+  @Test
+  void the_meters_of_a_link_end_with_it() throws IOException {
+    GossipNode far = start(member("west", "far"), candidate().build());
+    GossipNode near = start(member("east", "near"), candidate().join(at(far)).build());
+    await(() -> !wan(near).datacenters().isEmpty());
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    new GossipMeters(near).bindTo(registry);
+
+    assertThat(registry.get("paceline.wan.link.bytes").tag("peer", "far").functionCounter().count())
+        .isPositive();
+    assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value())
+        .isPositive();
+
+    far.abort();
+    Awaitility.await()
+        .untilAsserted(
+            () -> {
+              assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);
+              assertThat(registry.find("paceline.wan.link.bytes").meters()).isEmpty();
+            });
   }
 
   @Test
@@ -151,23 +178,29 @@ final class WanTest extends WanFixture {
     GossipNode node = start(member("West", "w"));
 
     assertThat(node.catalog().load("web")).isDone();
-    assertThat(node.wan().address()).isEmpty();
-    await(node.wan()::isReady);
+    assertThat(wan(node).address()).isEmpty();
+    await(wan(node)::isReady);
     assertThat(status(node).datacenter()).isEqualTo("west");
     node.abort();
-    assertThat(node.wan().status()).isCompletedExceptionally();
+    assertThat(wan(node).status()).isCompletedExceptionally();
   }
 
   @Test
   void invalid_settings_are_rejected() throws Exception {
     WanConfig taken = candidate().bind(start(member("west", "w")).address()).build();
-    assertThatThrownBy(() -> start(member("west", "x").wan(taken)))
+    assertThatThrownBy(() -> start(member("west", "x"), taken))
         .hasMessageContaining("could not listen for WAN");
     assertThatThrownBy(
-            member("west", "x").wan(candidate().bind(new InetSocketAddress(0)).build())::build)
+            () ->
+                WanRules.check(
+                    candidate().bind(new InetSocketAddress(0)).build(),
+                    member("west", "x").build()))
         .hasMessageContaining("needs a CA");
     assertThatThrownBy(
-            member("west", "x").wan(candidate().exports(List.of("x".repeat(500))).build())::build)
+            () ->
+                WanRules.check(
+                    candidate().exports(List.of("x".repeat(500))).build(),
+                    member("west", "x").build()))
         .hasMessageContaining("export by prefix or tag");
     assertThatThrownBy(candidate().verifyNames(true)::build).hasMessageContaining("needs a CA");
     assertThatThrownBy(() -> candidate().exports(List.of("*web"))).hasMessageContaining("PREFIX*");

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -30,9 +31,9 @@ final class WanTlsTest extends WanFixture {
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
     GossipNode origin =
-        start(member("west", "w").wan(tls(ca, ca, "w").exports(List.of("web")).build()));
-    GossipNode first = start(member("east", "e1").wan(tls(ca, ca, "e1").join(at(origin)).build()));
-    GossipNode second = start(peer(first, "e2").wan(tls(ca, ca, "e2").build()));
+        start(member("west", "w"), tls(ca, ca, "w").exports(List.of("web")).build());
+    GossipNode first = start(member("east", "e1"), tls(ca, ca, "e1").join(at(origin)).build());
+    GossipNode second = start(peer(first, "e2"), tls(ca, ca, "e2").build());
     GossipNode plain = start(peer(first, "e3"));
     for (int i = 0; i < 8; i++) { // more than one frame
       origin
@@ -47,7 +48,7 @@ final class WanTlsTest extends WanFixture {
     }
     origin.registry().register(ServiceInstance.builder("private").port(0).build()).join();
 
-    await(() -> !plain.wan().datacenters().isEmpty());
+    await(() -> !wan(plain).datacenters().isEmpty());
     plain.catalog().load("private").join();
     plain.catalog().load("WEB").join();
     await(() -> imported(plain, "web") == 8);
@@ -68,21 +69,20 @@ final class WanTlsTest extends WanFixture {
     String onlyOwn = Files.readString(ca.file());
     String both = onlyOwn + "\n" + Files.readString(foreign.file());
     Files.writeString(foreign.file(), both);
-    GossipNode west = start(member("west", "w").wan(ownCa(ca, "w").build()));
-    GossipNode east = start(member("east", "e").wan(ownCa(foreign, "e").join(at(west)).build()));
+    GossipNode west = start(member("west", "w"), ownCa(ca, "w").build());
+    GossipNode east = start(member("east", "e"), ownCa(foreign, "e").join(at(west)).build());
     GossipNode distrusting =
-        start(
-            member("south", "s").wan(ownCa(new TestCa(dir, "third"), "s").join(at(west)).build()));
-    GossipNode plaintext = start(member("north", "n").wan(candidate().join(at(west)).build()));
+        start(member("south", "s"), ownCa(new TestCa(dir, "third"), "s").join(at(west)).build());
+    GossipNode plaintext = start(member("north", "n"), candidate().join(at(west)).build());
     awaitProblem(east, "could not link");
     awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
     awaitProblem(plaintext, "could not link");
-    assertThat(west.wan().datacenters()).isEmpty();
+    assertThat(wan(west).datacenters()).isEmpty();
     assertThat(status(east).problems()).noneMatch(problem -> problem.contains("gossip port"));
 
     Files.writeString(ca.file(), both);
-    await(() -> !west.wan().datacenters().isEmpty());
-    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+    await(() -> !wan(west).datacenters().isEmpty());
+    assertThat(wan(west).datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
 
     Files.writeString(ca.file(), onlyOwn);
     await(() -> status(west).links().isEmpty());
@@ -94,8 +94,8 @@ final class WanTlsTest extends WanFixture {
     TestCa ca = new TestCa(dir, "ca");
     WanConfig expired = ownCa(ca, "w").build();
     ca.issue("w", it -> it.notBefore(Instant.EPOCH).notAfter(Instant.EPOCH.plusSeconds(1)));
-    GossipNode west = start(member("west", "w").wan(expired));
-    GossipNode east = start(member("east", "e").wan(ownCa(ca, "e").join(at(west)).build()));
+    GossipNode west = start(member("west", "w"), expired);
+    GossipNode east = start(member("east", "e"), ownCa(ca, "e").join(at(west)).build());
 
     awaitProblem(west, "w.pem expired at 1970-01-01T00:00:01Z");
     awaitProblem(east, "the peer's certificate has expired");
@@ -104,14 +104,14 @@ final class WanTlsTest extends WanFixture {
         .anyMatch(metric -> metric.name().contains("tls.expiry") && metric.value() == 1);
 
     ca.issue("w");
-    await(() -> !east.wan().datacenters().isEmpty());
+    await(() -> !wan(east).datacenters().isEmpty());
   }
 
   @Test
   void a_node_does_not_start_with_a_certificate_of_another_ca(@TempDir Path dir) throws Exception {
     WanConfig wan = tls(new TestCa(dir, "ca"), new TestCa(dir, "foreign"), "w").build();
 
-    assertThatThrownBy(() -> start(member("west", "w").wan(wan)))
+    assertThatThrownBy(() -> start(member("west", "w"), wan))
         .hasMessageContaining("w.pem is issued by \"CN=foreign\"");
   }
 
@@ -123,13 +123,15 @@ final class WanTlsTest extends WanFixture {
             .bind("0.0.0.0", 7946)
             .advertise(new InetSocketAddress("192.0.2.1", 7946));
 
-    assertThatThrownBy(wildcard.wan(vpn.build())::build)
+    assertThatThrownBy(() -> WanRules.check(vpn.build(), wildcard.build()))
         .hasMessageContaining("must be the gossip address (192.0.2.1)");
-    assertThatThrownBy(wildcard.wan(vpn.bind("192.0.2.1", 7946).build())::build)
+    assertThatThrownBy(() -> WanRules.check(vpn.bind("192.0.2.1", 7946).build(), wildcard.build()))
         .hasMessageContaining("must differ from the gossip port");
     assertThatThrownBy(() -> candidate().advertise("0.0.0.0")).hasMessageContaining("wildcard");
     assertThatThrownBy(
-            member("west", "w").wan(candidate().join(List.of("192.0.2.1")).build())::build)
+            () ->
+                WanRules.check(
+                    candidate().join(List.of("192.0.2.1")).build(), member("west", "w").build()))
         .hasMessageContaining("a link to 192.0.2.1 needs a CA");
   }
 
@@ -139,17 +141,17 @@ final class WanTlsTest extends WanFixture {
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
     WanConfig.Builder east = tls(ca, ca, "gateway.East.paceline");
-    GossipNode server = start(member("north", "n").wan(east.build()));
+    GossipNode server = start(member("north", "n"), east.build());
     WanConfig strict =
         tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
-    GossipNode west = start(member("west", "w").wan(strict));
-    GossipNode client = start(member("south", "s").wan(east.join(at(west)).build()));
-    start(member("east", "e").wan(east.build()));
+    GossipNode west = start(member("west", "w"), strict);
+    GossipNode client = start(member("south", "s"), east.join(at(west)).build());
+    start(member("east", "e"), east.build());
 
     awaitProblem(server, "lacks the DNS name gateway.north.paceline");
     awaitProblem(client, "lacks the DNS name gateway.south.paceline");
-    await(() -> !west.wan().datacenters().isEmpty());
-    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+    await(() -> !wan(west).datacenters().isEmpty());
+    assertThat(wan(west).datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
   }
 
   private static WanConfig.Builder tls(TestCa trusted, TestCa issuer, String name)

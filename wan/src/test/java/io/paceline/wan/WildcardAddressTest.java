@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,12 +1,14 @@
-package io.paceline.gossip;
+package io.paceline.wan;
 
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.wan.WanConfig;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,11 +52,11 @@ final class WildcardNodes {
   private static void loseAddress(
       GossipNode peer, UnaryOperator<GossipConfig.Builder> joining, TestCa ca)
       throws IOException, InterruptedException {
-    WanConfig gateway = candidate(ca, "bound").build();
+    Wan gateway = new Wan(candidate(ca, "bound").build());
     UnaryOperator<GossipConfig.Builder> following =
         config -> joining.apply(config).network("10.98.0.0/24");
     try (GossipNode any = start("any", "0.0.0.0", joining);
-        GossipNode bound = start("bound", LOST, config -> following.apply(config).wan(gateway));
+        GossipNode bound = start("bound", LOST, following, gateway);
         GossipNode member = start("member", LOST, following)) {
       awaitPings(peer, any);
       awaitPings(peer, bound);
@@ -68,24 +70,23 @@ final class WildcardNodes {
           .atMost(PATIENCE)
           .until(() -> isAt(peer, any, PEER) && isAt(peer, bound, PEER));
       System.out.println("both nodes follow the host");
-      importThrough(bound, member, ca);
+      importThrough(gateway, member, ca);
     }
   }
 
   /** It needs the gateway's port at the new address, and a link from the member's new address. */
-  private static void importThrough(GossipNode gateway, GossipNode member, TestCa ca)
-      throws IOException {
-    String port = PEER + ":" + gateway.wan().address().orElseThrow().getPort();
+  private static void importThrough(Wan gateway, GossipNode member, TestCa ca) throws IOException {
+    String port = PEER + ":" + gateway.address().orElseThrow().getPort();
     WanConfig wan =
         candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
-    try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2").wan(wan))) {
+    try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2"), new Wan(wan))) {
       far.registry().register(ServiceInstance.builder("web").port(0).build()).join();
       member.catalog().watch("web", event -> {});
       await("the member imports a service")
           .atMost(PATIENCE)
           .until(
               () ->
-                  member.wan().datacenters().stream()
+                  member.catalog().snapshot().remotes().stream()
                       .anyMatch(remote -> !remote.catalog().service("web").isEmpty()));
       System.out.println("the WAN follows the host");
     }
@@ -111,9 +112,17 @@ final class WildcardNodes {
 
   private static GossipNode start(
       String name, String ip, UnaryOperator<GossipConfig.Builder> configure) throws IOException {
+    return start(name, ip, configure, new Wan(WanConfig.builder().build()));
+  }
+
+  private static GossipNode start(
+      String name, String ip, UnaryOperator<GossipConfig.Builder> configure, Wan wan)
+      throws IOException {
     GossipConfig.Builder config =
         GossipConfig.local(name).leaveTimeout(Duration.ZERO).bind(ip, 0).key(new byte[16]);
-    return GossipNode.start(configure.apply(config).build());
+    GossipNode node = GossipNode.bind(configure.apply(config).build(), wan);
+    node.startGossip();
+    return node;
   }
 
   /** Waits until the peer has acked one of the node's pings with its coordinate. */

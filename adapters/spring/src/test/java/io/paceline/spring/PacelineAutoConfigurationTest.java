@@ -155,14 +155,13 @@ class PacelineAutoConfigurationTest {
             "paceline.dc=west", "paceline.wan.export=app*", "paceline.registration.port=9090")
         .run(
             west -> {
-              int port =
+              String port =
                   west.getBean(PacelineLifecycle.class)
                       .paceline()
                       .node()
-                      .wan()
-                      .address()
-                      .orElseThrow()
-                      .getPort();
+                      .localMember()
+                      .tags()
+                      .get("pl_wan");
               gateway
                   .withPropertyValues("paceline.wan.join=127.0.0.1:" + port)
                   .run(

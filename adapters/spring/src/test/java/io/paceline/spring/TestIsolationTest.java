@@ -60,7 +60,7 @@ class TestIsolationTest {
       Paceline paceline = lifecycle.paceline();
       assertThat(paceline.catalog().lookup("billing").isAbsent()).as("waits for no seed").isTrue();
       assertThat(paceline.node().address().getPort()).isNotEqualTo(GossipConfig.DEFAULT_PORT);
-      assertThat(paceline.node().wan().address()).isEmpty();
+      assertThat(paceline.node().localMember().tags()).doesNotContainKey("pl_wan");
       assertThat(paceline.consul()).isEmpty();
       assertThat(paceline.node().localMember().tags())
           .containsEntry("role", "web")

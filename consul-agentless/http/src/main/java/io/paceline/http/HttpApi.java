@@ -23,8 +23,8 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.cluster.ClusterApi;
 import io.paceline.http.cluster.ConsulMemberView;
 import io.paceline.http.cluster.CoordinateApi;
-import io.paceline.http.cluster.DatacentersApi;
 import io.paceline.http.cluster.KeyringApi;
+import io.paceline.http.cluster.MemberJson;
 import io.paceline.http.cluster.MembersApi;
 import io.paceline.http.cluster.SelfApi;
 import io.paceline.http.events.EventApi;
@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -132,6 +133,8 @@ public final class HttpApi implements HttpHandler {
     private CheckTargets checkTargets = CheckTargets.THIS_HOST;
     private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
     private Optional<GossipNode> gossip = Optional.empty();
+    private Supplier<CompletionStage<List<MemberJson>>> gateways =
+        () -> CompletableFuture.completedStage(List.of());
     private Optional<PassThrough> passThrough = Optional.empty();
 
     private Optional<ConsulAcls> acls = Optional.empty();
@@ -175,12 +178,18 @@ public final class HttpApi implements HttpHandler {
     }
 
     /**
-     * Adds the endpoints of members, status, events, coordinates, keys, datacenters and the change
-     * feed, and sets {@link #roundTripsFrom} to the node's estimates.
+     * Adds the endpoints of members, status, events, coordinates, keys and the change feed, and
+     * sets {@link #roundTripsFrom} to the node's estimates.
      */
     public Builder gossip(GossipNode value) {
       gossip = Optional.of(value);
       return roundTripsFrom(value::roundTrips);
+    }
+
+    /** Sets the source of the gateways that {@code /v1/agent/members?wan} lists. Default: none. */
+    public Builder gateways(Supplier<CompletionStage<List<MemberJson>>> value) {
+      gateways = value;
+      return this;
     }
 
     /**
@@ -264,10 +273,9 @@ public final class HttpApi implements HttpHandler {
         GossipNode member = gossip.get();
         ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
         new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
-        new MembersApi(agent, member, members).addTo(routes);
+        new MembersApi(agent, member, members, gateways).addTo(routes);
         new ClusterApi(member, datacenter).addTo(routes);
         new KeyringApi(member, datacenter).addTo(routes);
-        new DatacentersApi(member, catalog).addTo(routes);
         new CoordinateApi(agent, member, blocking).addTo(routes);
         new EventApi(agent, member, blocking).addTo(routes);
         new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);

@@ -62,7 +62,7 @@ public final class NodeEvents implements EngineOwner {
   private final Consumer<PeerAddress> onNameLost;
 
   private volatile @Nullable NodeState state;
-  private volatile @Nullable EngineOwner wan;
+  private volatile @Nullable EngineOwner links;
   private volatile @Nullable AckTracker acks;
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
@@ -80,7 +80,7 @@ public final class NodeEvents implements EngineOwner {
    * starts.
    */
   public void feed(EngineOwner fed) {
-    wan = fed;
+    links = fed;
   }
 
   /** Starts to track acks. Call it once, before the engine starts. */
@@ -104,7 +104,7 @@ public final class NodeEvents implements EngineOwner {
         || last.catalog().freshness().isCurrent() != current) {
       store.keepPeers(newState.members(), current);
     }
-    EngineOwner fed = wan;
+    EngineOwner fed = links;
     if (fed != null) {
       fed.onState(newState);
     }
@@ -115,7 +115,7 @@ public final class NodeEvents implements EngineOwner {
   public void onEvent(EngineEvent event) {
     if (event instanceof EngineEvent.Membership membership) {
       feeds.forEach(feed -> feed.offer(membership.event()));
-      EngineOwner fed = wan;
+      EngineOwner fed = links;
       if (fed != null) {
         fed.onEvent(event);
       }

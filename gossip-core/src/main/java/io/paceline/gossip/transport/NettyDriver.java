@@ -17,7 +17,6 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.StreamId;
-import io.paceline.gossip.wan.transport.WanDriver;
 import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
@@ -79,7 +78,7 @@ public final class NettyDriver implements AutoCloseable {
       Predicate<InetAddress> allowed,
       SeedProviders seedProviders) {}
 
-  /** What a {@link WanDriver} uses of its node. */
+  /** The parts of this driver that the links between datacenters share. */
   public record Shared(
       Settings settings,
       EventLoops loops,

@@ -2,7 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.wire.FuzzRules;
+import io.paceline.testing.FuzzRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

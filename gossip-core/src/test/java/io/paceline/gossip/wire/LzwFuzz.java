@@ -1,6 +1,7 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.testing.FuzzRules;
 
 /** Fuzz target: compressed bytes, and bytes to compress. */
 public final class LzwFuzz {

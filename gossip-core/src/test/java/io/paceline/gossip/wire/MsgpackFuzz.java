@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.testing.FuzzRules;
 import org.jspecify.annotations.Nullable;
 
 /** Fuzz target: one msgpack value, read as each type, skipped, and scanned byte by byte. */

@@ -2,6 +2,7 @@ package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
+import io.paceline.testing.FuzzRules;
 import java.util.List;
 
 /** Fuzz target: a datagram, to a node without a key, with one, and with a label. */

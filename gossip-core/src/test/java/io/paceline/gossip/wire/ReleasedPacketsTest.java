@@ -3,12 +3,12 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.ReleasedData;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.fakes.ReleasedData;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;

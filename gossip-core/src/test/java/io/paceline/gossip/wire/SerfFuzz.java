@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.testing.FuzzRules;
 import java.util.function.Function;
 
 /** Fuzz target: a message of the Serf layer, and each payload that one may carry. */

@@ -2,6 +2,7 @@ package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
+import io.paceline.testing.FuzzRules;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

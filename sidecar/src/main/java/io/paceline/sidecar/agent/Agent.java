@@ -30,6 +30,7 @@ import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.AgentProcessApi;
+import io.paceline.sidecar.api.DatacentersApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.LivenessApi;
 import io.paceline.sidecar.api.MetricsApi;
@@ -117,7 +118,11 @@ public final class Agent implements AutoCloseable {
       files = parts.add(new AgentFiles(options, defined));
       metricsApi =
           new MetricsApi(
-              paceline.node(), paceline.catalog(), this::otherMetrics, this::startupWait);
+              paceline.node(),
+              paceline.catalog(),
+              paceline.wan()::isReady,
+              this::otherMetrics,
+              this::startupWait);
       liveness = liveness();
       OwnerToken owner = parts.add(new OwnerToken(data));
       CompletableFuture<HttpServer> listening = new CompletableFuture<>();
@@ -222,6 +227,7 @@ public final class Agent implements AutoCloseable {
   private HttpApi api(AgentOptions options, CheckedOptions checked, OwnerTokenApi owner) {
     GossipNode node = paceline.node();
     String domain = checked.member().dns().orElseThrow().domain().replaceFirst("\\.$", "");
+    DatacentersApi datacenters = new DatacentersApi(paceline.wan(), paceline.catalog());
     HttpApi.Builder api =
         HttpApi.builder(paceline.catalog(), paceline.registry(), node.name())
             .datacenter(paceline.datacenter())
@@ -229,6 +235,8 @@ public final class Agent implements AutoCloseable {
             .clientAddress(checked.httpBind().getAddress())
             .checkTargets(checked.checkTargets())
             .gossip(node)
+            .gateways(datacenters::gateways)
+            .routes(datacenters::addTo)
             .routes(new AgentProcessApi(files::reload, this::leave)::addTo)
             .routes(metricsApi::addTo)
             .routes(liveness::addTo)
@@ -380,7 +388,7 @@ public final class Agent implements AutoCloseable {
 
   /** Absent unless the agent can be a gateway. */
   public Optional<InetSocketAddress> wanAddress() {
-    return paceline.node().wan().address();
+    return paceline.wan().address();
   }
 
   /** The process that keeps the agent's name, if the agent ended for that reason. */

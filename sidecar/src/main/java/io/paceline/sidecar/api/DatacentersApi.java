@@ -1,24 +1,26 @@
-package io.paceline.http.cluster;
+package io.paceline.sidecar.api;
 
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
-import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.wan.WanStatus;
 import io.paceline.http.access.Right;
+import io.paceline.http.cluster.MemberJson;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.wan.Wan;
+import io.paceline.wan.engine.WanStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/paceline/datacenters}: the linked datacenters and this agent's links. */
 public final class DatacentersApi {
-  private final GossipNode node;
+  private final Wan wan;
   private final ServiceCatalog catalog;
 
-  public DatacentersApi(GossipNode node, ServiceCatalog catalog) {
-    this.node = node;
+  public DatacentersApi(Wan wan, ServiceCatalog catalog) {
+    this.wan = wan;
     this.catalog = catalog;
   }
 
@@ -26,7 +28,18 @@ public final class DatacentersApi {
     routes.get(
         "/v1/paceline/datacenters",
         Right.READ,
-        call -> node.wan().status().thenApply(status -> HttpReply.json(call, overview(status))));
+        call -> wan.status().thenApply(status -> HttpReply.json(call, overview(status))));
+  }
+
+  /** Returns the gateways of all datacenters, as the members of Consul's WAN pool. */
+  public CompletionStage<List<MemberJson>> gateways() {
+    return wan.status()
+        .thenApply(status -> status.allGateways().stream().map(DatacentersApi::member).toList());
+  }
+
+  private static MemberJson member(WanStatus.KnownGateway gateway) {
+    return MemberJson.ofGateway(
+        gateway.name(), gateway.datacenter(), gateway.address(), gateway.isReachable());
   }
 
   private Overview overview(WanStatus status) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ public final class MetricsApi {
 
   private final GossipNode node;
   private final ServiceCatalog catalog;
+  private final BooleanSupplier linksReady;
   private final Supplier<List<Metric>> others;
   private final Supplier<Optional<String>> startupWait;
 
@@ -39,16 +41,19 @@ public final class MetricsApi {
    * Shows the metrics of the node, and those of the other components.
    *
    * @param catalog the one that clients read, with all its sources
+   * @param linksReady tells whether the links to other datacenters have finished starting
    * @param startupWait names a source of the agent's own services that has yet to be read
    */
   public MetricsApi(
       GossipNode node,
       ServiceCatalog catalog,
+      BooleanSupplier linksReady,
       Supplier<List<Metric>> others,
       Supplier<Optional<String>> startupWait) {
     this.startupWait = startupWait;
     this.node = node;
     this.catalog = catalog;
+    this.linksReady = linksReady;
     this.others = others;
   }
 
@@ -78,7 +83,7 @@ public final class MetricsApi {
       return HttpReply.text(503, "waiting for " + awaited.get() + "\n");
     }
     Freshness freshness = catalog.snapshot().sourceFreshness();
-    if (!freshness.isUnknown() && !node.wan().isReady()) {
+    if (!freshness.isUnknown() && !linksReady.getAsBoolean()) {
       return HttpReply.text(
           503,
           "waiting for the first data from the local cluster and from its linked datacenters\n");

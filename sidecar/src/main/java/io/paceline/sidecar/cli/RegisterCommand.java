@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.wan.config.WanConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -13,7 +13,7 @@ import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.node.DatacenterLinks;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.SerfCodec;
@@ -24,6 +24,8 @@ import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
+import io.paceline.wan.Wan;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -145,7 +147,7 @@ final class HeapLimitsIT {
               .join(List.of(agent.wan()))
               .exports(List.of("*"))
               .build();
-      offer(start(GossipConfig.local(datacenter).tag("dc", datacenter).wan(wan)), 40);
+      offer(start(GossipConfig.local(datacenter).tag("dc", datacenter), new Wan(wan)), 40);
     }
     awaitLog("could not import");
   }
@@ -262,7 +264,12 @@ final class HeapLimitsIT {
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
+    return start(config, DatacenterLinks.NONE);
+  }
+
+  private GossipNode start(GossipConfig.Builder config, DatacenterLinks links) throws IOException {
+    GossipNode node = GossipNode.bind(config.bind("127.0.0.1", 0).build(), links);
+    node.startGossip();
     held.add(node::abort);
     return node;
   }

@@ -3,10 +3,10 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.wan.WanConfig;
 import io.paceline.settings.UnsafeBindException;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.TestCa;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WanOptionsTest {
   private static WanConfig settings(String gossip, String options) throws IOException {
     return Agents.member("--allow-unencrypted --bind " + gossip + " " + options)
-        .gossip()
-        .orElseThrow()
-        .wan();
+        .wan()
+        .orElseThrow();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -27,8 +27,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The protocol engines are deterministic, and only the transports know sockets. */
 @ArchTag("expensive") // ArchUnit ignores the tags of JUnit, such as @Expensive
-@AnalyzeClasses(packages = "io.paceline.gossip", importOptions = DoNotIncludeTests.class)
-final class GossipArchitectureTest {
+@AnalyzeClasses(
+    packages = {"io.paceline.gossip", "io.paceline.wan"},
+    importOptions = DoNotIncludeTests.class)
+final class EngineArchitectureTest {
   /** Packages with injected time and randomness, so that runs are reproducible. */
   private static final String[] ENGINE = {
     "io.paceline.gossip.message",
@@ -36,8 +38,7 @@ final class GossipArchitectureTest {
     "io.paceline.gossip.serf",
     "io.paceline.gossip.replication",
     "io.paceline.gossip.engine",
-    "io.paceline.gossip.wan.engine",
-    "io.paceline.gossip.wan.limits"
+    "io.paceline.wan.engine"
   };
 
   @ArchTest
@@ -58,8 +59,7 @@ final class GossipArchitectureTest {
   static final ArchRule onlyTheTransportsKnowSockets =
       noClasses()
           .that()
-          .resideOutsideOfPackages(
-              "io.paceline.gossip.transport", "io.paceline.gossip.wan.transport")
+          .resideOutsideOfPackages("io.paceline.gossip.transport", "io.paceline.wan.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");

@@ -1,8 +1,17 @@
-package io.paceline.gossip.wire;
+package io.paceline.testing;
 
-import io.paceline.testing.Allocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicContainer;
+import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.DynamicTest;
 
 /** What every decoder is held to, whatever it is given. */
 public final class FuzzRules {
@@ -20,15 +29,15 @@ public final class FuzzRules {
 
   private FuzzRules() {}
 
-  /** Something that may refuse its input in one way only. */
+  /** A decoder, which refuses its input with a checked exception. */
   @FunctionalInterface
   public interface Decoding<T extends @Nullable Object> {
-    @Nullable T run() throws WireFormatException;
+    @Nullable T run() throws Exception;
   }
 
   /**
-   * Decodes. Nothing but a {@link WireFormatException} may be thrown, and no more memory taken than
-   * a fixed multiple of the bytes that are there.
+   * Decodes. No unchecked exception may be thrown, and no more memory taken than a fixed multiple
+   * of the bytes that are there.
    *
    * @param bytes of the input, and of what it may decompress to
    * @return null if the input was refused
@@ -40,14 +49,16 @@ public final class FuzzRules {
     } catch (RuntimeException | Error bug) {
       throw bug;
     } catch (Exception e) {
-      throw new AssertionError("a decoder may only throw WireFormatException", e);
+      throw new AssertionError("could not measure the allocation", e);
     }
   }
 
   private static <T extends @Nullable Object> @Nullable T orNull(Decoding<T> decoding) {
     try {
       return decoding.run();
-    } catch (WireFormatException refused) {
+    } catch (RuntimeException bug) {
+      throw bug;
+    } catch (Exception refused) {
       return null;
     }
   }
@@ -56,9 +67,28 @@ public final class FuzzRules {
   public static <T> T decodeOwn(Decoding<T> decoding) {
     try {
       return Objects.requireNonNull(decoding.run());
-    } catch (WireFormatException e) {
+    } catch (Exception e) {
       throw new AssertionError("refuses what was encoded here: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns a test for each file in {@code src/test/fuzz/NAME}: the inputs that were made from the
+   * test vectors, and those that once found a fault.
+   */
+  public static DynamicNode replay(String name, Consumer<byte[]> target) throws IOException {
+    List<DynamicTest> tests = new ArrayList<>();
+    try (Stream<Path> files = Files.list(Path.of("src", "test", "fuzz", name))) {
+      for (Path file : files.sorted().toList()) {
+        byte[] input = Files.readAllBytes(file);
+        tests.add(
+            DynamicTest.dynamicTest(file.getFileName().toString(), () -> target.accept(input)));
+      }
+    }
+    if (tests.isEmpty()) {
+      throw new AssertionError("no inputs for " + name);
+    }
+    return DynamicContainer.dynamicContainer(name, tests);
   }
 
   /** Two readings of one thing. */

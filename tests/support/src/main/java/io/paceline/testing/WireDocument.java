@@ -1,6 +1,4 @@
-package io.paceline.gossip;
-
-import io.paceline.testing.MarkdownPage;
+package io.paceline.testing;
 
 /**
  * Reads the examples of docs/reference/wire.md, so that the document cannot fall behind the code.

@@ -1,11 +1,10 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan.config;
 
 import com.google.auto.value.AutoValue;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
-import io.paceline.gossip.wan.limits.WanLimits;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -96,7 +95,7 @@ public abstract class WanConfig {
   /** Returns the only datacenters to fail over to, in lower case. An empty list allows all. */
   public abstract List<String> failoverOrder();
 
-  /** Returns whether the exported services come from {@link Wan#exportFrom}. */
+  /** Returns whether the exported services come from {@code Wan.exportFrom}. */
   public abstract boolean externalSource();
 
   /**
@@ -294,7 +293,7 @@ public abstract class WanConfig {
     }
 
     /**
-     * Sets whether the exported services come from {@link Wan#exportFrom}, for example from Consul.
+     * Sets whether the exported services come from {@code Wan.exportFrom}, for example from Consul.
      * If a datacenter has such candidates, only they are elected. Default: false.
      */
     public Builder externalSource(boolean value) {

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.limits;
+package io.paceline.wan.config;
 
 import io.paceline.common.memory.HeapShare;
 

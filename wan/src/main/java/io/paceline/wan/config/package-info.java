@@ -1,7 +1,5 @@
-/**
- * The limits and the rules for names that both the configuration and the engine of links enforce.
- */
+/** The settings of the links, and the limits that both the settings and the engine enforce. */
 @NullMarked
-package io.paceline.gossip.wan.limits;
+package io.paceline.wan.config;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,9 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Gateway;
+import io.paceline.wan.engine.WanMessage.PoolInfo;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;

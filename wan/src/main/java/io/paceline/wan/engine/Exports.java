@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
@@ -10,9 +10,9 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.validation.Names;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

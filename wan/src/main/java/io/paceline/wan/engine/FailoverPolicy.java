@@ -1,8 +1,8 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

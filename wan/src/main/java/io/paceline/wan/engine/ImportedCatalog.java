@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
@@ -10,8 +10,8 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.collect.AsciiTrie;
 import io.paceline.common.validation.Names;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.wan.config.WanLimits;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

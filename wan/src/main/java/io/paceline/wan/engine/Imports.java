@@ -1,12 +1,12 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.Gateway;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

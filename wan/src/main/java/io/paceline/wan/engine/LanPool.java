@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.snapshot.Difference;
@@ -10,10 +10,9 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.serf.Members;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Gateway;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -216,7 +215,7 @@ public final class LanPool {
   }
 
   /** Returns whether {@link #tags} can have this key. */
-  public static boolean isWanTag(String key) {
+  static boolean isWanTag(String key) {
     return key.startsWith(PREFIX);
   }
 
@@ -368,7 +367,7 @@ public final class LanPool {
 
   /** Returns the status of a member that runs no engine. */
   public WanStatus idleStatus() {
-    return new StatusReport(
+    return new WanStatus(
         datacenter, members(), List.of(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());
   }
 }

@@ -1,14 +1,13 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
-import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.PoolState;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Heartbeat;
+import io.paceline.wan.engine.WanMessage.Hello;
+import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -174,7 +173,7 @@ final class Link {
   }
 
   WanStatus.Link report() {
-    return new StatusReport.LinkReport(
+    return new WanStatus.Link(
         peer().datacenter(),
         peer().name(),
         Duration.ofNanos(roundTripNanos),

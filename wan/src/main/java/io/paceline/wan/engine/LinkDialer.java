@@ -1,10 +1,10 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.hash.StableHash;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Gateway;
+import io.paceline.wan.engine.WanMessage.Hello;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,15 +1,15 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
-import io.paceline.gossip.wan.engine.WanMessage.PoolState;
-import io.paceline.gossip.wan.engine.WanMessage.Refusal;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Gateway;
+import io.paceline.wan.engine.WanMessage.Hello;
+import io.paceline.wan.engine.WanMessage.Hop;
+import io.paceline.wan.engine.WanMessage.LinkConfig;
+import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Refusal;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
-import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.wan.engine.WanMessage.Hop;
+import io.paceline.wan.engine.WanMessage.PoolInfo;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
-import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.Hop;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Hello;
+import io.paceline.wan.engine.WanMessage.Hop;
+import io.paceline.wan.engine.WanMessage.Route;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

@@ -1,13 +1,13 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.common.memory.FairBudget;
-import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
-import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
-import io.paceline.gossip.wan.engine.WanMessage.Update;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.wan.engine.WanMessage.Update;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.footprint.HeapSize;
 import io.paceline.common.hash.StableHash;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.wan.config.WanLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 /**
  * One service of one datacenter, as another datacenter may see it. All names are in lower case.

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
@@ -8,20 +8,19 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
-import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
-import io.paceline.gossip.wan.engine.WanMessage.Hello;
-import io.paceline.gossip.wan.engine.WanMessage.PoolState;
-import io.paceline.gossip.wan.engine.WanMessage.Refusal;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
-import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
-import io.paceline.gossip.wan.engine.WanMessage.Update;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.wan.engine.WanMessage.Gateway;
+import io.paceline.wan.engine.WanMessage.Heartbeat;
+import io.paceline.wan.engine.WanMessage.Hello;
+import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Refusal;
+import io.paceline.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.wan.engine.WanMessage.Update;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -228,7 +227,7 @@ public final class WanEngine {
 
   /** Returns the state as of the last input. */
   public WanStatus status() {
-    return new StatusReport(
+    return new WanStatus(
         state.pool.datacenter(),
         state.pool.members(),
         state.pool.gateways().stream().map(Gateway::name).toList(),
@@ -256,8 +255,7 @@ public final class WanEngine {
       String datacenter, List<Gateway> gateways, boolean reachable) {
     return gateways.stream()
         .map(
-            each ->
-                new StatusReport.GatewayReport(datacenter, each.name(), each.address(), reachable));
+            each -> new WanStatus.KnownGateway(datacenter, each.name(), each.address(), reachable));
   }
 
   // Transitions.

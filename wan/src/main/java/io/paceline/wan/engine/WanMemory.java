@@ -1,10 +1,10 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.wan.engine.WanMessage.PoolState;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
-import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.Update;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

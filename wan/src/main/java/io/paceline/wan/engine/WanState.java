@@ -1,11 +1,11 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.WanMessage.LinkConfig;
-import io.paceline.gossip.wan.engine.WanMessage.PoolState;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.LinkConfig;
+import io.paceline.wan.engine.WanMessage.PoolState;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,86 +1,54 @@
-package io.paceline.gossip.wan;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** An immutable snapshot of the state of a node's links. */
-public interface WanStatus {
-  /** Returns the name of the local datacenter, in lower case. */
-  String datacenter();
-
-  /** Returns the number of alive members in the local datacenter. */
-  int members();
-
-  /** Returns the names of the local datacenter's gateways. */
-  List<String> gateways();
-
-  /**
-   * Returns the gateways of all datacenters, starting with the local datacenter (Consul: the
-   * members of the WAN pool).
-   */
-  List<KnownGateway> allGateways();
-
-  /** Returns whether this node serves as a gateway. */
-  boolean isGateway();
-
-  /** Returns this node's links to gateways, local and remote. */
-  List<Link> links();
-
-  /** Returns the number of other members that import through this node. */
-  int subscribers();
-
-  /**
-   * Returns how far the imports lag behind each remote datacenter. The lag is half the round trip,
-   * or the age of the imports while they are stale.
-   */
-  Map<String, Duration> lag();
+/**
+ * An immutable snapshot of the state of a node's links.
+ *
+ * @param datacenter the name of the local datacenter, in lower case
+ * @param members the number of alive members in the local datacenter
+ * @param gateways the names of the local datacenter's gateways
+ * @param allGateways the gateways of all datacenters, starting with the local datacenter (Consul:
+ *     the members of the WAN pool)
+ * @param isGateway whether this node serves as a gateway
+ * @param links this node's links to gateways, local and remote
+ * @param subscribers the number of other members that import through this node
+ * @param lag how far the imports lag behind each remote datacenter: half the round trip, or the age
+ *     of the imports while they are stale
+ * @param limitsReached how many times a limit has kept a datacenter, service or instance from being
+ *     forwarded
+ * @param problems the problems of the last minute, such as a failed join or a name conflict, as
+ *     logged
+ */
+public record WanStatus(
+    String datacenter,
+    int members,
+    List<String> gateways,
+    List<WanStatus.KnownGateway> allGateways,
+    boolean isGateway,
+    List<WanStatus.Link> links,
+    int subscribers,
+    Map<String, Duration> lag,
+    long limitsReached,
+    List<String> problems) {
 
   /**
-   * Returns how many times a limit has kept a datacenter, service or instance from being forwarded.
+   * A gateway, as its datacenter last listed it.
+   *
+   * @param address the address that other datacenters dial
+   * @param isReachable whether its datacenter is the local one, or can be reached over a route
    */
-  long limitsReached();
+  public record KnownGateway(
+      String datacenter, String name, HostAndPort address, boolean isReachable) {}
 
   /**
-   * Returns the problems of the last minute, such as a failed join or a name conflict, as logged.
+   * A stream to one gateway. The byte counts exclude framing and encryption.
+   *
+   * @param peer the gateway's member name
    */
-  List<String> problems();
-
-  /** A gateway, as its datacenter last listed it. */
-  interface KnownGateway {
-    /** Returns the gateway's datacenter. */
-    String datacenter();
-
-    /** Returns the gateway's member name. */
-    String name();
-
-    /** Returns the address that other datacenters dial. */
-    HostAndPort address();
-
-    /**
-     * Returns whether the gateway's datacenter is the local one, or can be reached over a route.
-     */
-    boolean isReachable();
-  }
-
-  /** A stream to one gateway. */
-  interface Link {
-    /** Returns the gateway's datacenter. */
-    String datacenter();
-
-    /** Returns the gateway's member name. */
-    String peer();
-
-    /** Returns the measured round trip. */
-    Duration roundTrip();
-
-    /** Returns the bytes of all messages sent on this stream, without framing and encryption. */
-    long bytesSent();
-
-    /**
-     * Returns the bytes of all messages received on this stream, without framing and encryption.
-     */
-    long bytesReceived();
-  }
+  public record Link(
+      String datacenter, String peer, Duration roundTrip, long bytesSent, long bytesReceived) {}
 }

@@ -4,6 +4,6 @@
  * of its own, and one thread owns it.
  */
 @NullMarked
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import org.jspecify.annotations.NullMarked;

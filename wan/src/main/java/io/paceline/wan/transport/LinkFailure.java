@@ -1,9 +1,9 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.wan.config.WanConfig;
 import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;

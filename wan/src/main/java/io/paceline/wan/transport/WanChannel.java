@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -9,9 +9,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.tls.PemTls;
-import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.wan.engine.WanStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import static java.util.Objects.requireNonNull;
 
@@ -14,13 +14,13 @@ import io.paceline.gossip.metrics.CertificateMetrics;
 import io.paceline.gossip.transport.EngineTimer;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.gossip.transport.NettyDriver;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.LanPool;
-import io.paceline.gossip.wan.engine.WanEngine;
-import io.paceline.gossip.wan.engine.WanMemory;
-import io.paceline.gossip.wan.engine.WanOutbox;
-import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.LanPool;
+import io.paceline.wan.engine.WanEngine;
+import io.paceline.wan.engine.WanMemory;
+import io.paceline.wan.engine.WanOutbox;
+import io.paceline.wan.engine.WanStatus;
+import io.paceline.wan.engine.WanStream;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Instant;

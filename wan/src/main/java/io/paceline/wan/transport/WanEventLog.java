@@ -1,9 +1,9 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.transport.Faults;
-import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.wan.config.WanLimits;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,7 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.paceline.common.tls.PemTls;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -19,10 +19,10 @@ import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.SeedResolver;
-import io.paceline.gossip.wan.engine.WanStream;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;

@@ -3,6 +3,6 @@
  * node.
  */
 @NullMarked
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import org.jspecify.annotations.NullMarked;

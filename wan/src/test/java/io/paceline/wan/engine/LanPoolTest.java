@@ -1,13 +1,13 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.common.collect.SortedTree;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.testing.Allocation;
+import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.WanMessage.Gateway;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
-package io.paceline.gossip.wan.engine;
+package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.gossip.wan.engine.WanMessage.Update;
-import io.paceline.gossip.wire.FuzzRules;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.testing.FuzzRules;
+import io.paceline.wan.engine.WanMessage.Update;
 import java.time.Duration;
 
 /** Fuzz target: a message of a link, what an engine does with it, and an imported entry. */

@@ -1,4 +1,4 @@
-package io.paceline.gossip.wan.transport;
+package io.paceline.wan.transport;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,8 +1,8 @@
 package io.paceline.http.cluster;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.wan.WanStatus;
 import io.paceline.http.filter.FilterSchema;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,13 +35,14 @@ public record MemberJson(
           .build();
 
   /** A gateway, named as in Consul's WAN pool. It speaks neither of Serf's protocols there. */
-  static MemberJson of(WanStatus.KnownGateway gateway) {
+  public static MemberJson ofGateway(
+      String name, String datacenter, HostAndPort address, boolean isReachable) {
     return new MemberJson(
-        gateway.name() + "." + gateway.datacenter(),
-        gateway.address().host(),
-        gateway.address().port(),
-        new TreeMap<>(Map.of("dc", gateway.datacenter(), "role", "gateway")),
-        status(gateway.isReachable() ? MemberStatus.ALIVE : MemberStatus.FAILED),
+        name + "." + datacenter,
+        address.host(),
+        address.port(),
+        new TreeMap<>(Map.of("dc", datacenter, "role", "gateway")),
+        status(isReachable ? MemberStatus.ALIVE : MemberStatus.FAILED),
         0,
         0,
         0,

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Consul's endpoints that list the members, and the one that joins them. */
@@ -24,11 +25,17 @@ public final class MembersApi {
   private final LocalAgent agent;
   private final GossipNode node;
   private final ConsulMemberView view;
+  private final Supplier<CompletionStage<List<MemberJson>>> gateways;
 
-  public MembersApi(LocalAgent agent, GossipNode node, ConsulMemberView view) {
+  public MembersApi(
+      LocalAgent agent,
+      GossipNode node,
+      ConsulMemberView view,
+      Supplier<CompletionStage<List<MemberJson>>> gateways) {
     this.agent = agent;
     this.node = node;
     this.view = view;
+    this.gateways = gateways;
   }
 
   public void addTo(Router.Builder routes) {
@@ -45,7 +52,7 @@ public final class MembersApi {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
     CompletionStage<Stream<MemberJson>> members =
         call.has("wan")
-            ? node.wan().status().thenApply(wan -> wan.allGateways().stream().map(MemberJson::of))
+            ? gateways.get().thenApply(List::stream)
             : CompletableFuture.completedStage(node.members().stream().map(view::show));
     return members.thenApply(all -> HttpReply.json(call, all.filter(filter).toList()));
   }

@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.testing.fakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,6 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
-import io.paceline.gossip.wire.WireFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +67,7 @@ public final class ReleasedData {
 
   /** Decodes a message with the current code. */
   public interface SampleDecoder {
-    @Nullable Object decode(Bytes message) throws WireFormatException;
+    @Nullable Object decode(Bytes message) throws Exception;
   }
 
   private ReleasedData() {}
@@ -89,7 +88,7 @@ public final class ReleasedData {
   /** Asserts that the samples, as each release encoded them, still decode to the same values. */
   public static <T> void assertDecodes(
       String name, List<T> samples, Function<T, Bytes> encoder, SampleDecoder decoder)
-      throws IOException, WireFormatException {
+      throws Exception {
     List<String> current =
         samples.stream().map(encoder).map(Bytes::toByteArray).map(HEX::formatHex).toList();
     for (Path file : ofEachRelease(name + ".hex", path -> Files.write(path, current))) {

@@ -2,9 +2,9 @@ package io.paceline.simulator.wan;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
+import io.paceline.wan.config.WanLimits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
+import io.paceline.wan.config.WanLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

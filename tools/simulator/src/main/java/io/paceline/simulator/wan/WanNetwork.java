@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.simulator.Simulation;
+import io.paceline.wan.engine.WanStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Each checker of the swarm with several pools must find its bug. */
 @Extended
 final class WanMutationTest {
-  private static final String WAN = "io.paceline.gossip.wan.engine.";
+  private static final String WAN = "io.paceline.wan.engine.";
   private static final int SEEDS = 500;
 
   @Test

@@ -1,0 +1,27 @@
+/**
+ * The links between datacenters. This module has no API: applications configure the links on {@code
+ * Paceline.Builder}.
+ */
+@SuppressWarnings("module") // Its users are compiled later.
+module io.paceline.wan {
+  requires static java.compiler; // for @Generated
+  requires transitive io.paceline.gossip;
+  requires io.paceline.common;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires org.slf4j;
+
+  exports io.paceline.wan to
+      io.paceline,
+      io.paceline.sidecar;
+  exports io.paceline.wan.config to
+      io.paceline,
+      io.paceline.sidecar,
+      io.paceline.simulator;
+  exports io.paceline.wan.engine to
+      io.paceline.sidecar,
+      io.paceline.simulator;
+}
