@@ -25,6 +25,13 @@ module io.paceline.catalog {
   exports io.paceline.catalog.balancer.eligibility to
       io.paceline.dns,
       io.paceline.http;
+  exports io.paceline.catalog.balancer.engine to
+      io.paceline.grpc,
+      io.paceline.httpclient,
+      io.paceline.okhttp,
+      io.paceline.quarkus,
+      io.paceline.simulator,
+      io.paceline.spring;
   exports io.paceline.catalog.front to
       io.paceline,
       io.paceline.consul,

@@ -1,8 +1,9 @@
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.grpc.PacelineNameResolverProvider;
 
-/** Sets the adapter up. It checks the version of gRPC first, so it needs no catalog. */
+/** Sets the adapter up. */
 class SetUp {
   public static void main(String[] args) {
-    new PacelineNameResolverProvider(null);
+    new PacelineNameResolverProvider(InMemoryCatalog.create());
   }
 }

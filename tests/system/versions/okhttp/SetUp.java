@@ -1,9 +1,10 @@
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.okhttp.DiscoveryInterceptor;
 import okhttp3.OkHttpClient;
 
-/** Sets the adapter up. It checks the version of OkHttp first, so it needs no catalog. */
+/** Sets the adapter up. */
 class SetUp {
   public static void main(String[] args) {
-    DiscoveryInterceptor.install(new OkHttpClient.Builder(), null);
+    DiscoveryInterceptor.install(new OkHttpClient.Builder(), InMemoryCatalog.create());
   }
 }

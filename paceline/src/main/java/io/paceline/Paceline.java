@@ -138,6 +138,9 @@ public final class Paceline implements AutoCloseable {
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
       agents = settings.agents().map(this::connect);
       catalog = shownCatalog();
+      if (node.isEmpty()) {
+        catalog.setCaller(name(), RoundTrips.UNKNOWN);
+      }
       registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
       dns =
           settings.dns().isEmpty()
@@ -299,22 +302,16 @@ public final class Paceline implements AutoCloseable {
   /**
    * Returns the load balancer for a service: {@link ServiceChooser#call} calls an instance, and
    * {@link ServiceChooser#await} waits for one. All callers share one chooser for each name, which
-   * is kept until this is closed. So do not pass names that a remote party chooses.
+   * is kept until this is closed. So do not pass names that a remote party chooses. For a chooser
+   * with a zone, a filter or a strategy, pass the {@link #catalog} to {@link
+   * ServiceChooser#builder}.
    *
    * @throws IllegalArgumentException if no service can have this name, for example an empty one
    */
   public ServiceChooser service(String name) {
-    return choosers.computeIfAbsent(Names.lowerCase(name), key -> chooser(name).build());
-  }
-
-  /**
-   * Returns a builder for a chooser like that of {@link #service}, to add a zone, a filter or a
-   * strategy.
-   */
-  public ServiceChooser.Builder chooser(String service) {
-    return ServiceChooser.builder(catalog, Names.require("service name", service))
-        .caller(name())
-        .roundTrips(node.map(member -> member.roundTrips()).orElse(RoundTrips.UNKNOWN));
+    return choosers.computeIfAbsent(
+        Names.lowerCase(name),
+        key -> ServiceChooser.builder(catalog, Names.require("service name", name)).build());
   }
 
   /**

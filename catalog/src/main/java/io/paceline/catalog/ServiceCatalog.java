@@ -13,9 +13,11 @@ import java.util.function.Predicate;
  * service only while it is watched or regularly looked up. So a first lookup may be {@linkplain
  * ServiceView#isUnknown unknown}, and {@link #load} waits for the answer.
  *
- * <p>Every method is thread-safe, and none blocks. Only Paceline implements this interface: its
- * servers and choosers reject any other implementation. In a unit test, use an {@link
+ * <p>Every method is thread-safe, and none blocks. In a unit test, use an {@link
  * io.paceline.catalog.inmemory.InMemoryCatalog}.
+ *
+ * <p>You may also implement or decorate this interface. Choosers and the DNS server {@link #load} a
+ * service, and then read it from the {@link #snapshot}, not from a lookup.
  */
 public interface ServiceCatalog {
   /**

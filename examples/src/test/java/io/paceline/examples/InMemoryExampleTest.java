@@ -16,7 +16,7 @@ class InMemoryExampleTest {
       ServiceChooser orders = ServiceChooser.builder(catalog, "orders").build();
 
       String id = catalog.register("orders", 8080);
-      assertEquals(8080, orders.choose().orElseThrow().entry().port());
+      assertEquals(8080, orders.choose().orElseThrow().port());
 
       catalog.deregister(id);
       assertTrue(orders.choose().isEmpty());

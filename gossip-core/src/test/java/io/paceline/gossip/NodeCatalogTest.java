@@ -9,7 +9,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.balancer.Chosen;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -179,12 +178,11 @@ final class NodeCatalogTest {
     owner.registry().register(web()).join();
     owner.registry().register(web().toBuilder().id("web-2").build()).join();
     ServiceChooser chooser = owner.chooser("web").build();
-    assertThat(chooser.selection().size()).isEqualTo(2);
+    assertThat(chooser.selection().entries().size()).isEqualTo(2);
     owner.registry().drain("web", Duration.ofMinutes(1)).join();
     assertThat(owner.catalog().lookup("web").entries()).hasSize(2);
     for (int i = 0; i < 20; i++) {
-      assertThat(chooser.choose().map(Chosen::entry).orElseThrow().instance().id())
-          .isEqualTo("web-2");
+      assertThat(chooser.choose().orElseThrow().instance().id()).isEqualTo("web-2");
     }
   }
 

@@ -6,11 +6,10 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.catalog.balancer.Selection;
-import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.grpc.ChooserLoadBalancer.Source;
 import java.time.Instant;
@@ -38,8 +37,8 @@ final class CatalogNameResolver extends NameResolver {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogNameResolver.class);
 
   private final String service;
-  private final ServiceCatalog catalog;
-  private final ServiceChooser chooser;
+  private final CatalogFront catalog;
+  private final Balancer chooser;
   private final ChannelChooser channelChooser;
   private final Scheduling scheduling;
   private final Object lookLock = new Object();
@@ -52,10 +51,9 @@ final class CatalogNameResolver extends NameResolver {
   private boolean hasWarned;
   private boolean shutdown;
 
-  CatalogNameResolver(
-      String service, ServiceCatalog catalog, ChannelChooser chooser, Scheduling scheduling) {
+  CatalogNameResolver(String service, ChannelChooser chooser, Scheduling scheduling) {
     this.service = service;
-    this.catalog = catalog;
+    this.catalog = chooser.chooser.catalog();
     this.chooser = chooser.chooser;
     this.channelChooser = chooser;
     this.scheduling = scheduling;
@@ -73,7 +71,7 @@ final class CatalogNameResolver extends NameResolver {
     watches =
         List.of(
             catalog.watch(service, event -> resolve(), scheduling.blocking()),
-            CatalogFront.of(catalog).watchLoaded(this::onSnapshot, scheduling.blocking()));
+            catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
   }
 
   /** A chooser with a filter may use another datacenter than the one that the watch follows. */

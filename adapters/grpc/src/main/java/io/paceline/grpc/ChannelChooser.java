@@ -1,11 +1,10 @@
 package io.paceline.grpc;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.balancer.Selection;
-import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,21 +16,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * balancer, and so learns which further instances the calls need. Safe for use by many threads.
  */
 final class ChannelChooser {
-  final ServiceChooser chooser;
+  final Balancer chooser;
 
   /** How long calls wait for a handshake before its instance is ejected. */
   final Duration failoverTime;
-
-  private final ServiceCatalog catalog;
 
   /** Instances that the filter of a call has needed, such as a canary in another zone. */
   private final Set<InstanceKey> requested = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isInUse;
 
-  ChannelChooser(ServiceChooser chooser, ServiceCatalog catalog, Duration failoverTime) {
+  ChannelChooser(Balancer chooser, Duration failoverTime) {
     this.chooser = chooser;
-    this.catalog = catalog;
     this.failoverTime = failoverTime;
   }
 
@@ -90,7 +86,7 @@ final class ChannelChooser {
    */
   boolean isStillEligible(ServiceEntry entry) {
     try {
-      return !catalog.lookup(entry.instance().service(), entry::equals).isEmpty()
+      return !chooser.catalog().lookup(entry.instance().service(), entry::equals).isEmpty()
           && entry.instance().drainingUntil().isEmpty()
           && !chooser.isEjected(entry);
     } catch (IllegalStateException closed) {

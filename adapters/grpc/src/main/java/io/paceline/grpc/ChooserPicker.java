@@ -13,13 +13,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.CallOutcome;
-import io.paceline.catalog.balancer.Chosen;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.balancer.Selection;
-import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.Chosen;
+import io.paceline.catalog.balancer.engine.Selection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +48,7 @@ final class ChooserPicker extends SubchannelPicker {
   record Connection(ServiceEntry entry, Subchannel subchannel) {}
 
   private final ChannelChooser channel;
-  private final ServiceChooser chooser;
+  private final Balancer chooser;
   private final Requests balancer;
   private final Map<InstanceKey, Connection> ready;
   private final Map<InstanceKey, Status> failing;

@@ -12,6 +12,7 @@ import io.grpc.StatusOr;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.common.validation.RequiredLibraries;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -64,36 +65,30 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   /** It is shorter than the usual deadline of a call. */
   private static final Duration FAILOVER_TIME = Duration.ofSeconds(1);
 
-  private final ServiceCatalog catalog;
   private final Function<String, ServiceChooser> choosers;
   private final Duration failoverTime;
 
   /**
    * Uses the default policy. An instance that is critical or draining, or whose owner is suspected
    * by two members, gets no calls while other instances exist.
-   *
-   * @param catalog a node's services, or another catalog
    */
   public PacelineNameResolverProvider(ServiceCatalog catalog) {
-    this(catalog, service -> ServiceChooser.builder(catalog, service).build());
+    this(service -> ServiceChooser.builder(catalog, service).build());
+    requireNonNull(catalog, "catalog");
   }
 
   /**
    * Uses a custom selection of instances.
    *
-   * @param catalog a node's services, or another catalog
    * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
    *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
    */
-  public PacelineNameResolverProvider(
-      ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
-    this(catalog, choosers, FAILOVER_TIME);
+  public PacelineNameResolverProvider(Function<String, ServiceChooser> choosers) {
+    this(choosers, FAILOVER_TIME);
   }
 
-  PacelineNameResolverProvider(
-      ServiceCatalog catalog, Function<String, ServiceChooser> choosers, Duration failoverTime) {
+  PacelineNameResolverProvider(Function<String, ServiceChooser> choosers, Duration failoverTime) {
     requireSupportedVersion();
-    this.catalog = requireNonNull(catalog, "catalog");
     this.choosers = requireNonNull(choosers, "choosers");
     this.failoverTime = failoverTime;
     // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
@@ -123,8 +118,8 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
           "the target (" + target + ") must be paceline:///SERVICE, with three slashes");
     }
     String service = path.substring(1);
-    ChannelChooser chooser = new ChannelChooser(choosers.apply(service), catalog, failoverTime);
-    return new CatalogNameResolver(service, catalog, chooser, Scheduling.of(args));
+    ChannelChooser chooser = new ChannelChooser(Balancer.of(choosers.apply(service)), failoverTime);
+    return new CatalogNameResolver(service, chooser, Scheduling.of(args));
   }
 
   @Override

@@ -124,7 +124,6 @@ class CatalogNameResolverTest {
     CompletableFuture<Void> imported = world.linkSlowly("dc2");
     start(
         new PacelineNameResolverProvider(
-            world.catalog,
             name ->
                 ServiceChooser.builder(world.catalog, name)
                     .filter(ServiceFilter.tag("v2"))

@@ -24,6 +24,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
@@ -174,7 +175,7 @@ class ChooserLoadBalancerTest {
     instance("b");
     assertThat(answers()).containsExactly("a");
 
-    shared.choose().orElseThrow().begin().end(CallOutcome.NO_RESPONSE);
+    Balancer.of(shared).choose().orElseThrow().begin().end(CallOutcome.NO_RESPONSE);
 
     until(() -> answers().equals(Set.of("b")));
   }
@@ -305,7 +306,7 @@ class ChooserLoadBalancerTest {
   }
 
   private ManagedChannelBuilder<?> builder(Function<String, ServiceChooser> choosers) {
-    var resolver = new PacelineNameResolverProvider(catalog.front(), choosers);
+    var resolver = new PacelineNameResolverProvider(choosers);
     return WhoService.channelTo(
         "paceline:///orders", InsecureChannelCredentials.create(), resolver);
   }

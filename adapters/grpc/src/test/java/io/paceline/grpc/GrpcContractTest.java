@@ -63,7 +63,7 @@ class GrpcContractTest extends AdapterContract {
         isSecure
             ? TlsChannelCredentials.newBuilder().trustManager(trust().getTrustManagers()).build()
             : InsecureChannelCredentials.create();
-    var resolver = new PacelineNameResolverProvider(catalog.front(), this::chooser, FAILOVER_TIME);
+    var resolver = new PacelineNameResolverProvider(this::chooser, FAILOVER_TIME);
     ManagedChannelBuilder<?> channel = WhoService.channelTo(target, credentials, resolver);
     if (isSecure && !request.host().equals(name)) {
       channel.overrideAuthority(request.host());

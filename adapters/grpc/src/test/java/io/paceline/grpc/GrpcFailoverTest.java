@@ -51,7 +51,7 @@ class GrpcFailoverTest {
   void start(TestCluster cluster) {
     this.cluster = cluster;
     client = cluster.start("client").paceline();
-    var resolver = new PacelineNameResolverProvider(client.catalog(), client::service);
+    var resolver = new PacelineNameResolverProvider(client::service);
     channel =
         WhoService.channelTo("paceline:///orders", InsecureChannelCredentials.create(), resolver)
             .build();

@@ -41,33 +41,23 @@ public final class DiscoveryHttpClient {
 
   /** Wraps a client, with the default chooser for each service. */
   public static HttpClient wrap(HttpClient client, ServiceCatalog catalog) {
-    return wrap(client, catalog, service -> ServiceChooser.builder(catalog, service).build());
+    requireNonNull(catalog, "catalog");
+    return wrap(
+        client, service -> ServiceChooser.builder(catalog, service).build(), ServiceHosts.DEFAULT);
   }
 
   /**
-   * Wraps a client.
+   * Wraps a client, with your own choosers or hosts.
    *
    * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
    *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
+   * @param hosts the hosts that stand for services; usually {@link ServiceHosts#DEFAULT}
    */
   public static HttpClient wrap(
-      HttpClient client, ServiceCatalog catalog, Function<String, ServiceChooser> choosers) {
-    return wrap(client, catalog, choosers, ServiceHosts.DEFAULT);
-  }
+      HttpClient client, Function<String, ServiceChooser> choosers, ServiceHosts hosts) {
 
-  /**
-   * Wraps a client, with further hosts that stand for services.
-   *
-   * @param choosers returns the chooser of a service, such as {@code paceline::service}
-   */
-  public static HttpClient wrap(
-      HttpClient client,
-      ServiceCatalog catalog,
-      Function<String, ServiceChooser> choosers,
-      ServiceHosts hosts) {
     return new Wrapped(
         requireNonNull(client, "client"),
-        requireNonNull(catalog, "catalog"),
         new ServiceChoosers(requireNonNull(choosers, "choosers")),
         requireNonNull(hosts, "hosts"));
   }
@@ -83,15 +73,12 @@ public final class DiscoveryHttpClient {
 
   private static final class Wrapped extends ForwardingHttpClient {
     private final HttpClient client;
-    private final ServiceCatalog catalog;
     private final ServiceChoosers choosers;
     private final ServiceHosts hosts;
 
-    Wrapped(
-        HttpClient client, ServiceCatalog catalog, ServiceChoosers choosers, ServiceHosts hosts) {
+    Wrapped(HttpClient client, ServiceChoosers choosers, ServiceHosts hosts) {
       super(client);
       this.client = client;
-      this.catalog = catalog;
       this.choosers = choosers;
       this.hosts = hosts;
     }
@@ -110,8 +97,7 @@ public final class DiscoveryHttpClient {
       String service = serviceOf(request);
       return service == null
           ? client.sendAsync(request, handler, pushes)
-          : new HttpServiceCall<>(client, catalog, choosers, service, request, handler)
-              .sendAsync(pushes);
+          : new HttpServiceCall<>(client, choosers, service, request, handler).sendAsync(pushes);
     }
 
     private @Nullable String serviceOf(HttpRequest request) {

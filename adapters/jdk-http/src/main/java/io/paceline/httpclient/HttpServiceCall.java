@@ -3,11 +3,10 @@ package io.paceline.httpclient;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** One request to a service, from the first choice to the last attempt. */
 final class HttpServiceCall<T> {
   private final HttpClient client;
-  private final ServiceCatalog catalog;
   private final ServiceChoosers choosers;
   private final HttpRequest request;
   private final BodyHandler<T> handler;
@@ -36,13 +34,11 @@ final class HttpServiceCall<T> {
 
   HttpServiceCall(
       HttpClient client,
-      ServiceCatalog catalog,
       ServiceChoosers choosers,
       String service,
       HttpRequest request,
       BodyHandler<T> handler) {
     this.client = client;
-    this.catalog = catalog;
     this.choosers = choosers;
     this.request = request;
     this.handler = requireNonNull(handler, "handler");
@@ -52,7 +48,7 @@ final class HttpServiceCall<T> {
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
     CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
     choosers
-        .loaded(service, catalog)
+        .loaded(service)
         .whenComplete(
             (done, never) -> {
               try {

@@ -29,7 +29,7 @@ class DiscoveryHttpClientTest {
 
     HttpClient wrap(HttpClient.Builder client) {
       client.sslContext(tls()).followRedirects(HttpClient.Redirect.NORMAL);
-      return DiscoveryHttpClient.wrap(client.build(), catalog.front(), this::chooser, HOSTS);
+      return DiscoveryHttpClient.wrap(client.build(), this::chooser, HOSTS);
     }
 
     static HttpRequest post(Request request) {

@@ -6,12 +6,12 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -61,7 +61,6 @@ public final class DiscoveryInterceptor {
    * then, the attempt can be given up by closing its socket.
    */
 
-  private final ServiceCatalog catalog;
   private final ServiceChoosers choosers;
   private final ServiceHosts hosts;
   private final PooledSockets sockets = new PooledSockets();
@@ -69,52 +68,37 @@ public final class DiscoveryInterceptor {
   /** Not a tag of the request, which a later interceptor could lose by building a new one. */
   private final Map<Call, Delivery> deliveries = new ConcurrentHashMap<>();
 
-  private DiscoveryInterceptor(
-      ServiceCatalog catalog, ServiceChoosers choosers, ServiceHosts hosts) {
-    this.catalog = catalog;
+  private DiscoveryInterceptor(ServiceChoosers choosers, ServiceHosts hosts) {
     this.choosers = choosers;
     this.hosts = hosts;
   }
 
   /**
-   * Adds the interceptors to a builder, with the default chooser for each service.
+   * Adds the interceptors to a builder, with the default chooser for each service. Application
+   * interceptors that were added earlier run once for each call, later ones once for each attempt.
    *
    * @return the same builder
    */
   public static OkHttpClient.Builder install(OkHttpClient.Builder client, ServiceCatalog catalog) {
-    return install(client, catalog, service -> ServiceChooser.builder(catalog, service).build());
+    requireNonNull(catalog, "catalog");
+    return install(
+        client, service -> ServiceChooser.builder(catalog, service).build(), ServiceHosts.DEFAULT);
   }
 
   /**
-   * Adds the interceptors to a builder. Application interceptors that were added earlier run once
-   * for each call, later ones once for each attempt.
+   * Adds the interceptors to a builder, with your own choosers or hosts.
    *
    * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
    *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
+   * @param hosts the hosts that stand for services; usually {@link ServiceHosts#DEFAULT}
    * @return the same builder
    */
   public static OkHttpClient.Builder install(
-      OkHttpClient.Builder client,
-      ServiceCatalog catalog,
-      Function<String, ServiceChooser> choosers) {
-    return install(client, catalog, choosers, ServiceHosts.DEFAULT);
-  }
+      OkHttpClient.Builder client, Function<String, ServiceChooser> choosers, ServiceHosts hosts) {
 
-  /**
-   * Adds the interceptors to a builder, with further hosts that stand for services.
-   *
-   * @param choosers returns the chooser of a service, such as {@code paceline::service}
-   * @return the same builder
-   */
-  public static OkHttpClient.Builder install(
-      OkHttpClient.Builder client,
-      ServiceCatalog catalog,
-      Function<String, ServiceChooser> choosers,
-      ServiceHosts hosts) {
     requireSupportedVersion();
     DiscoveryInterceptor discovery =
         new DiscoveryInterceptor(
-            requireNonNull(catalog, "catalog"),
             new ServiceChoosers(requireNonNull(choosers, "choosers")),
             requireNonNull(hosts, "hosts"));
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
@@ -171,7 +155,7 @@ public final class DiscoveryInterceptor {
 
   private CallAttempt begin(String service, Request request) throws IOException {
     try {
-      choosers.loaded(service, catalog).get();
+      choosers.loaded(service).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);

@@ -30,8 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveryInterceptorTest extends AdapterContract {
   private OkHttpClient http =
-      DiscoveryInterceptor.install(
-              new OkHttpClient.Builder(), catalog.front(), this::chooser, HOSTS)
+      DiscoveryInterceptor.install(new OkHttpClient.Builder(), this::chooser, HOSTS)
           .sslSocketFactory(
               tls().getSocketFactory(), (X509TrustManager) trust().getTrustManagers()[0])
           .connectTimeout(PATIENCE)

@@ -1,8 +1,8 @@
 package io.paceline.quarkus;
 
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.common.validation.Names;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

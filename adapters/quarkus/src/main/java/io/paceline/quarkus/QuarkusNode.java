@@ -2,6 +2,7 @@ package io.paceline.quarkus;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.registry.Acknowledgements;
@@ -57,7 +58,8 @@ final class QuarkusNode {
     this.paceline = Paceline.builder(settings()).shutdownHook(false).start();
     this.services =
         new CalledServices(
-            paceline.catalog(), new ServiceChoosers(name -> paceline.chooser(name).build()), hosts);
+            new ServiceChoosers(name -> ServiceChooser.builder(paceline.catalog(), name).build()),
+            hosts);
   }
 
   /** For the classes that a service loader creates. */

@@ -1,7 +1,7 @@
 package io.paceline.quarkus;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.ServiceInstance;
@@ -19,7 +19,7 @@ record StorkDiscovery(CalledServices services, String service) implements Servic
   }
 
   private Uni<List<ServiceInstance>> read() {
-    ServiceChooser chooser = services.choosers().chooser(service);
+    Balancer chooser = services.choosers().chooser(service);
     if (chooser.selection().isUnknown()) {
       return Uni.createFrom().failure(chooser.noInstance());
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs Quarkus's REST client without Quarkus. {@code QuarkusIT} has a whole application. */
 class QuarkusContractTest extends AdapterContract {
   private final CalledServices services =
-      new CalledServices(catalog.front(), new ServiceChoosers(this::chooser), HOSTS);
+      new CalledServices(new ServiceChoosers(this::chooser), HOSTS);
   private final Client client =
       ClientBuilder.newBuilder()
           .trustStore(trustStore())

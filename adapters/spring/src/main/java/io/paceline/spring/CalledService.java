@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.common.validation.Names;
 import java.net.URI;
 import java.util.List;
@@ -76,7 +76,7 @@ final class CalledService {
   }
 
   /** Asks the routers. Spring's hint applies unless one of them has given the call a filter. */
-  Routing routing(@Nullable Request<?> request, ServiceChooser chooser) {
+  Routing routing(@Nullable Request<?> request, Balancer chooser) {
     if (request == null || !(request.getContext() instanceof HintRequestContext context)) {
       return Routing.DEFAULT;
     }
@@ -96,7 +96,7 @@ final class CalledService {
   }
 
   /** A filter costs a selection for each call, which services without hints must not pay. */
-  private static Routing withHint(Routing routing, String hint, ServiceChooser chooser) {
+  private static Routing withHint(Routing routing, String hint, Balancer chooser) {
     Predicate<ServiceEntry> hasHint = entry -> hint.equals(entry.instance().meta().get(HINT));
     return hint.equals(DEFAULT_HINT) && chooser.selection().entries().stream().noneMatch(hasHint)
         ? routing

@@ -4,6 +4,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ import reactor.core.publisher.Mono;
  * current catalog. It waits only for a service that the catalog is about to learn. Thread-safe.
  */
 final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
-  private record Source(ServiceCatalog catalog, ServiceChooser chooser) {}
+  private record Source(ServiceCatalog catalog, Balancer chooser) {}
 
   private final CalledService service;
   private final Supplier<Source> source;
@@ -45,9 +46,10 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
       String service,
       DiscoveryRules rules,
       List<ChooserCustomizer> customizers) {
-    ServiceChooser.Builder builder = rules.restrict(lifecycle.chooser(service));
+    ServiceChooser.Builder builder =
+        rules.restrict(ServiceChooser.builder(lifecycle.catalog(), service));
     customizers.forEach(customizer -> customizer.customize(service, builder));
-    return new Source(lifecycle.catalog(), builder.build());
+    return new Source(lifecycle.catalog(), Balancer.of(builder.build()));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.balancer.CallAttempt;
-import io.paceline.catalog.balancer.Chosen;
+import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.Chosen;
 import java.net.URI;
 import java.util.Optional;
 import org.springframework.cloud.client.DefaultServiceInstance;

@@ -1,21 +1,15 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.balancer.ServiceChooser;
 
 /** The rules that {@code paceline.discovery.*} and {@code paceline.zone} describe. */
 record DiscoveryRules(PacelineProperties properties) {
   /** Restricts a chooser to the instances that the discovery clients return. */
   ServiceChooser.Builder restrict(ServiceChooser.Builder chooser) {
-    SelectionPolicy.Builder policy = SelectionPolicy.DEFAULT.toBuilder();
-    if (properties.discovery().onlyPassing()) {
-      policy.worstHealth(HealthStatus.PASSING);
-    }
     if (properties.discovery().preferZone()) {
       chooser.zone(properties.zone());
     }
-    return chooser.policy(policy.build());
+    return chooser.onlyPassing(properties.discovery().onlyPassing());
   }
 
   /** The order of the discovery client. A client with a lower order replaces Paceline's choice. */

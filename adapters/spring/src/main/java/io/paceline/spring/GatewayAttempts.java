@@ -5,8 +5,8 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_SCHEME_PREFIX_ATTR;
 
 import io.netty.channel.ChannelException;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;

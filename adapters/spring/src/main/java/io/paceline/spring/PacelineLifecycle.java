@@ -1,9 +1,7 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
@@ -79,14 +77,6 @@ public final class PacelineLifecycle
    */
   ServiceCatalog catalog() {
     return catalog.get();
-  }
-
-  /** Like {@link Paceline#chooser}, on {@link #catalog()}. */
-  ServiceChooser.Builder chooser(String service) {
-    Paceline paceline = paceline();
-    return ServiceChooser.builder(catalog(), service)
-        .caller(paceline.name())
-        .roundTrips(paceline.hasGossip() ? paceline.node().roundTrips() : RoundTrips.UNKNOWN);
   }
 
   /** Completes when the latest node has received a catalog. It never fails. */

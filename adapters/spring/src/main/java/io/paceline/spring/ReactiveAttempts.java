@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiPredicate;
 import org.springframework.cloud.client.ServiceInstance;

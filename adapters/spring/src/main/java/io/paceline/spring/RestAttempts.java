@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.paceline.spring;
 import static io.paceline.spring.PrivateFields.read;
 import static io.paceline.spring.PrivateFields.replace;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.io.IOException;
 import java.io.OutputStream;

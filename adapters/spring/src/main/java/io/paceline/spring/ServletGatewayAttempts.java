@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.httpclient.attempt.AttemptHttpClient;
 import java.net.http.HttpClient;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import java.net.UnknownHostException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** How a {@link CallAttempt} ended, as far as that says something about the instance. */
+/** How one attempt of a call ended, as far as that says something about the instance. */
 public enum CallOutcome {
   /** The instance responded without an error. */
   SUCCESS,
@@ -28,7 +28,7 @@ public enum CallOutcome {
 
   /**
    * No connection could be made, so the request was never sent. This ejects the instance, and it is
-   * the only outcome that allows a {@linkplain CallAttempt#retry retry}.
+   * the only outcome that allows a retry.
    */
   CONNECT_FAILURE,
 
@@ -55,7 +55,8 @@ public enum CallOutcome {
     return status >= 400 ? CLIENT_ERROR : SUCCESS;
   }
 
-  boolean isResponse() {
+  /** Returns whether the instance has responded, with or without an error. */
+  public boolean isResponse() {
     return this == SUCCESS || this == CLIENT_ERROR || this == SERVER_ERROR;
   }
 

@@ -3,6 +3,7 @@ package io.paceline.catalog.balancer;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceEntry;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,9 @@ public final class Routing {
   /** No key and no filter: the chooser's strategy picks among all eligible instances. */
   public static final Routing DEFAULT = new Routing("", null, null);
 
-  /** The hash key, or an empty string if there is none. */
-  final String key;
-
-  final @Nullable Predicate<ServiceEntry> required;
-  final @Nullable Predicate<ServiceEntry> preferred;
+  private final String key;
+  private final @Nullable Predicate<ServiceEntry> required;
+  private final @Nullable Predicate<ServiceEntry> preferred;
 
   private Routing(
       String key,
@@ -45,6 +44,11 @@ public final class Routing {
    */
   public static Routing key(String key) {
     return new Routing(requireNonNull(key, "key"), null, null);
+  }
+
+  /** Returns the hash key, or an empty string if there is none. */
+  public String key() {
+    return key;
   }
 
   /**
@@ -84,8 +88,14 @@ public final class Routing {
     return required != null || preferred != null;
   }
 
-  boolean allows(ServiceEntry entry) {
-    return required == null || required.test(entry);
+  /** Returns the filter that an instance must match; see {@link #only}. */
+  public Optional<Predicate<ServiceEntry>> required() {
+    return Optional.ofNullable(required);
+  }
+
+  /** Returns the filter that an instance should match; see {@link #prefer}. */
+  public Optional<Predicate<ServiceEntry>> preferred() {
+    return Optional.ofNullable(preferred);
   }
 
   private static @Nullable Predicate<ServiceEntry> both(

@@ -4,6 +4,7 @@ import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
@@ -29,16 +30,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The only implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the local
- * datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and the wait
- * for a first answer.
+ * Paceline's implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the
+ * local datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and the
+ * wait for a first answer.
  *
  * <p>Consul and linked datacenters send a service only on demand, and there are two kinds of
  * demand. {@link #load(String, Scope)} and the lookups request a service until it is idle. {@link
  * #retain} and the watches request it until they are closed.
  *
- * <p>The DNS and HTTP servers answer from snapshots, and request only what each query needs. They
- * reach the methods for that through {@link #of}.
+ * <p>The DNS and HTTP servers answer from snapshots, and request only what each query needs.
  *
  * <p>Thread-safe; no method blocks. It has no thread of its own: the thread that changes a source
  * also wakes the watches.
@@ -54,6 +54,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
+  private volatile LocalCaller caller = new LocalCaller("", RoundTrips.UNKNOWN);
   private volatile boolean closed;
 
   /** Creates a catalog without linked datacenters. The subclass must call {@link #subscribe}. */
@@ -104,19 +105,13 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns the given catalog with its internal methods.
-   *
-   * @throws IllegalArgumentException if Paceline has not created the catalog. A wrapper would hide
-   *     what its source loads on demand, so it is rejected rather than served incompletely
+   * Returns a catalog that an application has passed in: itself if it is one of ours, and otherwise
+   * a view of it. The result must not be closed.
    */
   public static CatalogFront of(ServiceCatalog catalog) {
-    if (requireNonNull(catalog, "catalog") instanceof CatalogFront front) {
-      return front;
-    }
-    throw new IllegalArgumentException(
-        "the catalog must be one that Paceline has created, such as Paceline.catalog() or an"
-            + " InMemoryCatalog, but is a "
-            + catalog.getClass().getName());
+    return requireNonNull(catalog, "catalog") instanceof CatalogFront front
+        ? front
+        : new ForeignCatalog(catalog);
   }
 
   /**
@@ -125,6 +120,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   public CatalogFront withSource(CatalogSource other) {
     CatalogFront derived = open(other, remotes, maxWait, heap);
+    derived.caller = caller;
     closedWithThis.add(derived::close);
     return derived;
   }
@@ -132,6 +128,16 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   /** Returns the memory that this catalog shares with the servers that read it. */
   public HeapBudget heap() {
     return heap;
+  }
+
+  /** Returns the member that reads this catalog. Its name is empty if there is none. */
+  public LocalCaller caller() {
+    return caller;
+  }
+
+  /** Names the member that reads this catalog, before any chooser is built on it. */
+  public void setCaller(String name, RoundTrips roundTrips) {
+    caller = new LocalCaller(name, roundTrips);
   }
 
   /** Returns the source of the local datacenter. */

@@ -61,6 +61,7 @@ public final class NodeCatalog implements AutoCloseable {
     registry.addAcknowledger(events.trackAcks(driver)::await);
     this.roundTrips =
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
+    front.setCaller(nodeName, roundTrips.from(nodeName));
   }
 
   public ServiceCatalog front() {
@@ -68,7 +69,7 @@ public final class NodeCatalog implements AutoCloseable {
   }
 
   public ServiceChooser.Builder chooser(String service) {
-    return ServiceChooser.builder(front, service).caller(nodeName).roundTrips(roundTrips(nodeName));
+    return ServiceChooser.builder(front, service);
   }
 
   public RoundTrips roundTrips(String member) {

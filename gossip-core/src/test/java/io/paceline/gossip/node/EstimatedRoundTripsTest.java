@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
@@ -108,10 +106,7 @@ final class EstimatedRoundTripsTest {
     joinAndRegister(far, a);
     await().until(() -> a.roundTrips().seconds("far") > 0.1);
     joinAndRegister(near, a);
-    ServiceChooser web =
-        a.chooser("web")
-            .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
-            .build();
+    ServiceChooser web = a.chooser("web").near(true).build();
 
     await().until(() -> a.catalog().lookup("web").entries().size() == 2);
     await().until(() -> nodes(web.selection().entries()).equals(List.of("near")));

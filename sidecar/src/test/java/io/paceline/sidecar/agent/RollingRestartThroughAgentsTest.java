@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.balancer.Chosen;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Extended;
 import java.io.IOException;
@@ -71,9 +72,9 @@ final class RollingRestartThroughAgentsTest {
   private void callUntilEnded(ServiceChooser orders) {
     while (!ended) {
       Set<Integer> stopped = Set.copyOf(stoppedPorts);
-      Optional<Chosen> chosen = orders.choose();
+      Optional<Chosen> chosen = Balancer.of(orders).choose();
       if (chosen.isEmpty()) {
-        failures.add(String.valueOf(orders.noInstance().getMessage()));
+        failures.add(String.valueOf(Balancer.of(orders).noInstance().getMessage()));
       } else if (stopped.contains(chosen.get().entry().port())) {
         failures.add("called the stopped instance " + chosen.get().entry().port());
       }

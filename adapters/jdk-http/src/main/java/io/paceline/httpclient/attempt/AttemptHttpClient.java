@@ -1,6 +1,6 @@
 package io.paceline.httpclient.attempt;
 
-import io.paceline.catalog.balancer.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.common.validation.Names;
 import java.io.IOException;
 import java.net.Proxy;

@@ -2,11 +2,11 @@ package io.paceline.catalog.balancer.adapter;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.balancer.Selection;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.Selection;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class ServiceChoosers {
   private final Function<String, ServiceChooser> factory;
 
   // Guarded by this.
-  private final Map<String, ServiceChooser> known =
+  private final Map<String, Balancer> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   /** Creates an empty cache. The factory builds the chooser for a name that is not in it. */
@@ -37,9 +37,9 @@ public final class ServiceChoosers {
    * Returns the chooser for a name. Call this for each request, because only the cached chooser
    * knows the ejections.
    */
-  public ServiceChooser chooser(String name) {
-    ServiceChooser remembered = get(name);
-    ServiceChooser chooser = remembered == null ? factory.apply(name) : remembered;
+  public Balancer chooser(String name) {
+    Balancer remembered = get(name);
+    Balancer chooser = remembered == null ? Balancer.of(factory.apply(name)) : remembered;
     if (chooser.selection().isEmpty()) {
       forget(name);
       return chooser;
@@ -47,7 +47,7 @@ public final class ServiceChoosers {
     return remembered == null ? remember(name, chooser) : chooser;
   }
 
-  /** Returns the {@linkplain ServiceChooser#selection selection} of a name's chooser. */
+  /** Returns the {@linkplain Balancer#selection selection} of a name's chooser. */
   public Selection selection(String name) {
     return chooser(name).selection();
   }
@@ -59,7 +59,7 @@ public final class ServiceChoosers {
    */
   public CallAttempt begin(String name, Routing routing) throws IOException {
     try {
-      ServiceChooser chooser = chooser(name);
+      Balancer chooser = chooser(name);
       return chooser.choose(routing).orElseThrow(() -> chooser.noInstance(routing)).begin();
     } catch (IllegalStateException closed) {
       throw new IOException("could not call " + name + ": " + closed.getMessage(), closed);
@@ -70,17 +70,15 @@ public final class ServiceChoosers {
    * Returns a future that completes when a call can begin. Only a call without an instance waits,
    * for an answer that the catalog expects. If the catalog is closed, {@link #begin} reports that.
    */
-  public CompletableFuture<Void> loaded(String name, ServiceCatalog catalog) {
+  public CompletableFuture<Void> loaded(String name) {
     try {
-      return selection(name).isEmpty()
-          ? catalog.load(name)
-          : CompletableFuture.completedFuture(null);
+      return chooser(name).loaded();
     } catch (IllegalStateException closed) {
       return CompletableFuture.completedFuture(null);
     }
   }
 
-  private synchronized @Nullable ServiceChooser get(String name) {
+  private synchronized @Nullable Balancer get(String name) {
     return known.get(name);
   }
 
@@ -91,8 +89,8 @@ public final class ServiceChoosers {
   /**
    * Caches a chooser and returns the cached one, so that concurrent first calls share a chooser.
    */
-  private synchronized ServiceChooser remember(String name, ServiceChooser chooser) {
-    ServiceChooser first = known.computeIfAbsent(name, unused -> chooser);
+  private synchronized Balancer remember(String name, Balancer chooser) {
+    Balancer first = known.computeIfAbsent(name, unused -> chooser);
     if (known.size() > NAMES_MAX) {
       known.remove(known.keySet().iterator().next());
     }

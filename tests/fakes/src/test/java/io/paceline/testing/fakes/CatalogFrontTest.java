@@ -1,13 +1,14 @@
 package io.paceline.testing.fakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
@@ -39,7 +40,7 @@ final class CatalogFrontTest {
   }
 
   @Test
-  void a_catalog_that_paceline_has_not_created_is_rejected() {
+  void an_application_may_implement_the_catalog() {
     ServiceCatalog wrapper =
         (ServiceCatalog)
             Proxy.newProxyInstance(
@@ -47,9 +48,20 @@ final class CatalogFrontTest {
                 new Class<?>[] {ServiceCatalog.class},
                 (proxy, method, arguments) -> method.invoke(catalog, arguments));
 
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> ServiceChooser.builder(wrapper, "web").build())
-        .withMessageContaining("that Paceline has created");
+    source.pending(true);
+    CompletableFuture<Integer> port =
+        ServiceChooser.builder(wrapper, "web")
+            .build()
+            .callAsync(
+                Routing.DEFAULT,
+                it -> CompletableFuture.completedFuture(it.port()),
+                it -> CallOutcome.SUCCESS);
+    assertThat(port).isNotDone();
+
+    source.put("a", ServiceInstance.builder("web").port(80).build());
+    source.pending(false);
+
+    assertThat(port).succeedsWithin(TIMEOUT).isEqualTo(80);
   }
 
   @Test

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -95,7 +97,10 @@ class UnsentCallTest {
     register("b", open.getLocalPort());
 
     CallAttempt attempt =
-        chooser.choose(Routing.DEFAULT, it -> it.port() == silent.port()).orElseThrow().begin();
+        Balancer.of(chooser)
+            .choose(Routing.DEFAULT, it -> it.port() == silent.port())
+            .orElseThrow()
+            .begin();
     attempt.handOver();
     assertThat(attempt.markSent()).isTrue();
   }
@@ -173,11 +178,47 @@ class UnsentCallTest {
           throw new ConnectException("the target of a redirect refused");
         };
     assertThatThrownBy(() -> chooser.call(redirected)).isInstanceOf(ConnectException.class);
-    assertThat(tried).hasSize(1).noneMatch(chooser::isEjected);
+    assertThat(tried).hasSize(1).noneMatch(Balancer.of(chooser)::isEjected);
+  }
+
+  @Test
+  void an_asynchronous_call_that_could_not_connect_is_retried() throws Exception {
+    register("a", silent.port());
+    register("b", open.getLocalPort());
+    assertThat(failingAtA(new ConnectException()).get()).isEqualTo("b");
+  }
+
+  @Test
+  @Promise("B4")
+  void an_asynchronous_call_that_may_have_arrived_ejects_but_is_not_retried() throws Exception {
+    register("a", open.getLocalPort());
+    register("b", open.getLocalPort());
+    var bug = new IllegalStateException("a bug in the caller");
+    var reset = new IOException("connection reset");
+
+    assertThatThrownBy(failingAtA(bug)::get).hasCause(bug);
+    assertThatThrownBy(failingAtA(reset)::get).hasCause(reset);
+    assertThat(failingAtA(reset).get()).isEqualTo("b");
+  }
+
+  @Test
+  void an_asynchronous_call_without_an_instance_fails() {
+    assertThatThrownBy(failingAtA(new IOException())::get)
+        .hasCauseInstanceOf(NoInstanceException.class);
+  }
+
+  private CompletableFuture<String> failingAtA(Exception failure) {
+    return chooser.callAsync(
+        Routing.DEFAULT,
+        instance ->
+            instance.node().name().equals("a")
+                ? CompletableFuture.<String>failedFuture(failure)
+                : CompletableFuture.completedFuture(instance.node().name()),
+        response -> CallOutcome.SUCCESS);
   }
 
   private CallAttempt begin() {
-    return chooser.choose().orElseThrow().begin();
+    return Balancer.of(chooser).choose().orElseThrow().begin();
   }
 
   private ServiceInstance register(String node, int port) {

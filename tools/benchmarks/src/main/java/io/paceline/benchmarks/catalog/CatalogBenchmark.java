@@ -7,10 +7,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.balancer.Chosen;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.Strategy;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.gossip.replication.RecordCodec;
@@ -55,13 +56,13 @@ public class CatalogBenchmark {
 
   private final MemorySource source = new MemorySource();
   private final CatalogFront catalog = CatalogFront.open(source);
-  private ServiceChooser roundRobin = chooser(Strategy.roundRobin());
-  private ServiceChooser leastLoaded = chooser(Strategy.leastLoaded());
-  private ServiceChooser rendezvous = chooser(Strategy.leastLoaded());
+  private Balancer roundRobin = chooser(Strategy.ROUND_ROBIN);
+  private Balancer leastLoaded = chooser(Strategy.LEAST_LOADED);
+  private Balancer rendezvous = chooser(Strategy.LEAST_LOADED);
   private int port;
 
-  private ServiceChooser chooser(Strategy strategy) {
-    return ServiceChooser.builder(catalog, "service-7").strategy(strategy).build();
+  private Balancer chooser(Strategy strategy) {
+    return Balancer.of(ServiceChooser.builder(catalog, "service-7").strategy(strategy).build());
   }
 
   /** Fills the replica through the protocol itself. */
@@ -84,9 +85,9 @@ public class CatalogBenchmark {
     if (shown != OWNERS * INSTANCES_PER_OWNER) {
       throw new IllegalStateException("the replica shows " + shown + " instances");
     }
-    roundRobin = chooser(Strategy.roundRobin());
-    leastLoaded = chooser(Strategy.leastLoaded());
-    rendezvous = chooser(Strategy.leastLoaded());
+    roundRobin = chooser(Strategy.ROUND_ROBIN);
+    leastLoaded = chooser(Strategy.LEAST_LOADED);
+    rendezvous = chooser(Strategy.LEAST_LOADED);
   }
 
   @Benchmark

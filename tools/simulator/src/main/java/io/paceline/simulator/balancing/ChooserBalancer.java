@@ -4,9 +4,10 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.balancer.CallAttempt;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
@@ -18,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class ChooserBalancer implements CallBalancer {
   private static final String SERVICE = "orders";
 
-  private final ServiceChooser chooser;
+  private final Balancer chooser;
   private Instant time = Instant.EPOCH;
 
   ChooserBalancer(ServiceCatalog catalog, String caller) {
-    chooser = ServiceChooser.builder(catalog, SERVICE).caller(caller).clock(() -> time).build();
+    chooser =
+        Balancer.of(
+            ServiceChooser.builder(catalog, SERVICE).caller(caller).clock(() -> time).build());
   }
 
   /** Returns a catalog that never changes. An instance's port is its index plus one. */

@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import static io.paceline.catalog.balancer.CallOutcome.CLIENT_ERROR;
 import static io.paceline.catalog.balancer.CallOutcome.CONNECT_FAILURE;
@@ -12,9 +12,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.ChooserListener;
+import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.eligibility.Instances;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Cause;
@@ -93,14 +96,14 @@ class ServiceChooserTest {
   @Test
   void a_choice_follows_the_catalog_at_once() {
     ServiceChooser chooser = chooser().build();
-    assertThat(chooser.choose()).isEmpty();
+    assertThat(Balancer.of(chooser).choose()).isEmpty();
     catalog.put(on("a"));
     assertThat(chosenNode(chooser)).isEqualTo("a");
     catalog.put(on("b"));
     catalog.deregister("a");
     assertThat(chosenNode(chooser)).isEqualTo("b");
     catalog.deregister("b");
-    assertThat(chooser.choose()).isEmpty();
+    assertThat(Balancer.of(chooser).choose()).isEmpty();
   }
 
   @Test
@@ -111,8 +114,9 @@ class ServiceChooserTest {
 
     catalog.crash("a");
 
-    assertThat(chooser.choose()).isEmpty();
-    assertThat(chooser.noInstance().reason()).isEqualTo(NoInstanceException.Reason.UNKNOWN);
+    assertThat(Balancer.of(chooser).choose()).isEmpty();
+    assertThat(Balancer.of(chooser).noInstance().reason())
+        .isEqualTo(NoInstanceException.Reason.UNKNOWN);
   }
 
   @Test
@@ -120,38 +124,39 @@ class ServiceChooserTest {
     List.of("a", "c", "e").forEach(node -> catalog.put(on(node)));
     ServiceChooser chooser = chooser().build();
     Predicate<ServiceEntry> isC = entry -> entry.node().name().equals("c");
-    Chosen before = chooser.choose(Routing.DEFAULT, isC).orElseThrow();
+    Chosen before = Balancer.of(chooser).choose(Routing.DEFAULT, isC).orElseThrow();
 
     catalog.deregister("a");
     List.of("b", "bb", "d").forEach(node -> catalog.put(on(node)));
 
-    assertThat(chooser.choose(Routing.DEFAULT, isC)).containsSame(before);
+    assertThat(Balancer.of(chooser).choose(Routing.DEFAULT, isC)).containsSame(before);
   }
 
   @Test
   void a_kept_instance_is_dropped_when_its_member_crashes_later() {
     ServiceChooser chooser = chooserOf("a", "b", "c");
-    assertThat(chooser.selection().size()).isEqualTo(3);
+    assertThat(Balancer.of(chooser).selection().size()).isEqualTo(3);
     catalog.crash("a");
     catalog.deregister("b");
     catalog.deregister("c");
-    assertThat(nodes(chooser.selection().entries())).containsExactly("b", "c");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("b", "c");
 
     // The service is already unknown, so its freshness does not change.
     catalog.builder.putNode(on("b").node().toBuilder().crashed(true).build());
     catalog.source.publish(catalog.builder.snapshot());
 
-    assertThat(nodes(chooser.selection().entries())).containsExactly("c");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("c");
   }
 
   @Test
   void an_unchanged_catalog_makes_no_new_selection() {
     catalog.put(on("a"));
     ServiceChooser chooser = chooser().build();
-    Selection first = chooser.selection();
+    Selection first = Balancer.of(chooser).selection();
     pass(Duration.ofHours(1));
-    assertThat(chooser.selection()).isSameAs(first);
-    assertThat(chooser.choose().orElseThrow()).isSameAs(chooser.choose().orElseThrow());
+    assertThat(Balancer.of(chooser).selection()).isSameAs(first);
+    assertThat(Balancer.of(chooser).choose().orElseThrow())
+        .isSameAs(Balancer.of(chooser).choose().orElseThrow());
   }
 
   @Test
@@ -162,12 +167,12 @@ class ServiceChooserTest {
             "b",
             b -> b.warmUp(Duration.ofSeconds(20)).startedAt(Instant.ofEpochMilli(START_MILLIS))));
     ServiceChooser chooser = chooser().build();
-    double cold = chooser.selection().share(1);
+    double cold = Balancer.of(chooser).selection().share(1);
     pass(Duration.ofSeconds(10));
-    double warmer = chooser.selection().share(1);
+    double warmer = Balancer.of(chooser).selection().share(1);
     pass(Duration.ofSeconds(10));
     assertThat(cold).isLessThan(warmer);
-    assertThat(chooser.selection().share(1)).isEqualTo(0.5);
+    assertThat(Balancer.of(chooser).selection().share(1)).isEqualTo(0.5);
   }
 
   @Test
@@ -196,7 +201,7 @@ class ServiceChooserTest {
       }
       int calls = millis < 1_000 ? 1 : millis % burst == 0 ? burst : 0;
       for (int i = 0; i < calls; i++) {
-        CallAttempt attempt = chooser.choose().orElseThrow().begin();
+        CallAttempt attempt = Balancer.of(chooser).choose().orElseThrow().begin();
         due.add(new Due(millis + latencyMillis, attempt));
         lost += millis >= 0 && node(attempt).equals("frozen") ? 1 : 0;
       }
@@ -212,8 +217,8 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     ServiceChooser other = chooser().build();
     call(chooser, "b", failure);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
-    assertThat(nodes(other.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a");
+    assertThat(nodes(Balancer.of(other).selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -222,9 +227,9 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     call(chooser, "a", CONNECT_FAILURE);
     call(chooser, "b", CONNECT_FAILURE);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
     call(chooser, "a", SUCCESS);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
 
     call(chooser, "b", CONNECT_FAILURE);
     assertReturnsAfter(chooser, 10);
@@ -244,10 +249,10 @@ class ServiceChooserTest {
   @Test
   void only_an_instance_whose_call_failed_counts_as_ejected() {
     ServiceChooser chooser = chooserOf("a", "b", "c");
-    List<ServiceEntry> before = chooser.selection().entries();
+    List<ServiceEntry> before = Balancer.of(chooser).selection().entries();
     call(chooser, "a", NO_RESPONSE);
     catalog.deregister("b");
-    assertThat(before).map(chooser::isEjected).containsExactly(true, false, false);
+    assertThat(before).map(Balancer.of(chooser)::isEjected).containsExactly(true, false, false);
   }
 
   @Test
@@ -272,7 +277,7 @@ class ServiceChooserTest {
     answered.end(SUCCESS);
     assertReturnsAfter(chooser, 5);
     lost.end(NO_RESPONSE);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -287,9 +292,9 @@ class ServiceChooserTest {
     for (Runnable restart : restarts) {
       call(chooser, "b", CONNECT_FAILURE);
       restart.run();
-      assertThat(chooser.choose()).isPresent();
+      assertThat(Balancer.of(chooser).choose()).isPresent();
       catalog.put(on("b"));
-      assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+      assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
     }
   }
 
@@ -299,7 +304,7 @@ class ServiceChooserTest {
     call(chooser, "b", CONNECT_FAILURE);
     catalog.put(on("b", b -> b.tags("changed")));
     catalog.put(on("c"));
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "c");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "c");
   }
 
   @Test
@@ -317,7 +322,7 @@ class ServiceChooserTest {
     CallAttempt slow = chosen(chooser, "b").begin();
     call(chooser, "b", SUCCESS);
     slow.end(NO_RESPONSE);
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -353,7 +358,7 @@ class ServiceChooserTest {
   void client_errors_never_eject() {
     ServiceChooser chooser = chooserOf("a", "b");
     calls(chooser, "b", 1_000, CLIENT_ERROR);
-    assertThat(chooser.isEjected(on("b"))).isFalse();
+    assertThat(Balancer.of(chooser).isEjected(on("b"))).isFalse();
   }
 
   @ParameterizedTest
@@ -389,7 +394,7 @@ class ServiceChooserTest {
   private int callsToB(ServiceChooser chooser, Duration atB) {
     int count = 0;
     for (int i = 0; i < 1_000; i++) {
-      CallAttempt attempt = chooser.choose().orElseThrow().begin();
+      CallAttempt attempt = Balancer.of(chooser).choose().orElseThrow().begin();
       boolean isB = node(attempt).equals("b");
       pass(isB ? atB : Duration.ofMillis(2));
       attempt.end(SUCCESS);
@@ -476,12 +481,12 @@ class ServiceChooserTest {
     ServiceChooser chooser =
         chooser().httpOutcomes(status -> status == 429 ? SERVER_ERROR : SUCCESS).build();
     for (int status : new int[] {500, 429}) {
-      assertThat(chooser.isEjected(on("a"))).isFalse();
+      assertThat(Balancer.of(chooser).isEjected(on("a"))).isFalse();
       for (int i = 0; i < 5; i++) {
         chosen(chooser, "a").begin().end(status);
       }
     }
-    assertThat(chooser.isEjected(on("a"))).isTrue();
+    assertThat(Balancer.of(chooser).isEjected(on("a"))).isTrue();
   }
 
   @Test
@@ -499,7 +504,7 @@ class ServiceChooserTest {
     calls(chooser, "b", 10, NO_RESPONSE);
     assertThat(call(chooser, "b", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
         .contains("a");
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
   }
 
   @Test
@@ -545,7 +550,7 @@ class ServiceChooserTest {
 
   private int errorsUntilEjected(ServiceChooser chooser, String node) {
     int errors = 0;
-    for (; !chooser.isEjected(on(node)) && errors < 1_000; errors++) {
+    for (; !Balancer.of(chooser).isEjected(on(node)) && errors < 1_000; errors++) {
       call(chooser, node, SERVER_ERROR);
     }
     return errors;
@@ -562,7 +567,7 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b", "c");
     int cancelled = 0;
     for (int call = 0; call < 120; call++) {
-      try (CallAttempt attempt = chooser.choose().orElseThrow().begin()) {
+      try (CallAttempt attempt = Balancer.of(chooser).choose().orElseThrow().begin()) {
         if (node(attempt).equals("b")) {
           pass(Duration.ofMillis(300));
           cancelled++;
@@ -573,7 +578,7 @@ class ServiceChooserTest {
       }
     }
     assertThat(cancelled).as("a round robin loses 40").isLessThan(12);
-    assertThat(nodes(chooser.selection().entries())).as("none is ejected").hasSize(3);
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).as("none is ejected").hasSize(3);
   }
 
   @Test
@@ -614,7 +619,7 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     int retries = 0;
     for (int i = 0; i < 10_000; i++) { // 100 s
-      CallAttempt first = chooser.choose().orElseThrow().begin();
+      CallAttempt first = Balancer.of(chooser).choose().orElseThrow().begin();
       first.end(CONNECT_FAILURE);
       Optional<CallAttempt> second = first.retry();
       second.ifPresent(attempt -> attempt.end(CONNECT_FAILURE));
@@ -649,7 +654,7 @@ class ServiceChooserTest {
               return instance;
             });
     assertThat(tried).hasSize(2).doesNotHaveDuplicates().endsWith(responder);
-    assertThat(chooser.selection().entries()).containsExactly(responder);
+    assertThat(Balancer.of(chooser).selection().entries()).containsExactly(responder);
   }
 
   static List<IOException> failuresAfterSending() {
@@ -661,7 +666,7 @@ class ServiceChooserTest {
   @MethodSource("failuresAfterSending")
   void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_repeated(IOException failure) {
     ServiceChooser chooser = refusing("a", "b");
-    assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(chooser::isEjected);
+    assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(Balancer.of(chooser)::isEjected);
   }
 
   @Test
@@ -677,7 +682,7 @@ class ServiceChooserTest {
     try {
       assertThat(attemptsOf(chooser, new ConnectException()))
           .hasSize(1)
-          .noneMatch(chooser::isEjected);
+          .noneMatch(Balancer.of(chooser)::isEjected);
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
@@ -707,11 +712,13 @@ class ServiceChooserTest {
   void a_call_returns_a_server_error_and_counts_it() throws Exception {
     ServiceChooser chooser = refusing("a");
     for (int i = 0; i < 5; i++) {
-      assertThat(chooser.isEjected(chooser.selection().entries().get(0))).isFalse();
+      assertThat(Balancer.of(chooser).isEjected(Balancer.of(chooser).selection().entries().get(0)))
+          .isFalse();
       int status = chooser.call(instance -> 503, CallOutcome::ofHttpStatus);
       assertThat(status).isEqualTo(503);
     }
-    assertThat(chooser.isEjected(chooser.selection().entries().get(0))).isTrue();
+    assertThat(Balancer.of(chooser).isEjected(Balancer.of(chooser).selection().entries().get(0)))
+        .isTrue();
   }
 
   @Test
@@ -725,17 +732,15 @@ class ServiceChooserTest {
   void a_zone_alone_is_a_preference() {
     catalog.put(Instances.inZone("here", "a"));
     catalog.put(Instances.inZone("there", "b"));
-    assertThat(nodes(chooser().zone("here").build().selection().entries())).containsExactly("a");
+    assertThat(nodes(Balancer.of(chooser().zone("here").build()).selection().entries()))
+        .containsExactly("a");
   }
 
-  @ParameterizedTest
-  @CsvSource({"SAME_ZONE, ''", "SHORTEST_ROUND_TRIP, here"})
-  void a_zone_and_a_locality_that_contradict_each_other_are_rejected(
-      Locality locality, String zone) {
-    SelectionPolicy policy = SelectionPolicy.builder().locality(locality).build();
+  @Test
+  void a_zone_cannot_be_combined_with_near() {
     assertThatIllegalArgumentException()
-        .isThrownBy(chooser().policy(policy).zone(zone)::build)
-        .withMessageContainingAll("zone", locality.name());
+        .isThrownBy(chooser().near(true).zone("here")::build)
+        .withMessageContainingAll("zone", "near");
   }
 
   @Test
@@ -762,7 +767,7 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b", "c", "d", "e", "f");
     for (int i = 0; i < 4; i++) {
       Routing key = Routing.key("order-" + i);
-      CallAttempt failed = chooser.choose(key).orElseThrow().begin();
+      CallAttempt failed = Balancer.of(chooser).choose(key).orElseThrow().begin();
       failed.end(CallOutcome.CONNECT_FAILURE);
       try (CallAttempt retry = failed.retry().orElseThrow()) {
         assertThat(chosenNodes(chooser, key)).containsExactly(node(retry));
@@ -773,8 +778,7 @@ class ServiceChooserTest {
   @Test
   void the_filter_of_a_call_finds_an_instance_outside_the_subset() {
     chooserOf("a", "b", "c");
-    ServiceChooser chooser =
-        chooser().policy(SelectionPolicy.builder().subsetMax(1).build()).build();
+    ServiceChooser chooser = chooser().subsetMax(1).build();
     for (String node : List.of("a", "b", "c")) {
       assertThat(chosenNodes(chooser, Routing.only(onNodes(node)))).containsExactly(node);
     }
@@ -785,8 +789,9 @@ class ServiceChooserTest {
     chooserOf("a", "b");
     ServiceChooser chooser = chooser().filter(onNodes("a")).build();
     Routing onlyB = Routing.only(onNodes("b"));
-    assertThat(chooser.choose(onlyB)).isEmpty();
-    assertThat(chooser.noInstance(onlyB)).hasMessageContaining("matches the call's filter");
+    assertThat(Balancer.of(chooser).choose(onlyB)).isEmpty();
+    assertThat(Balancer.of(chooser).noInstance(onlyB))
+        .hasMessageContaining("matches the call's filter");
     assertThat(chosenNodes(chooser, Routing.prefer(onNodes("b")))).containsExactly("a");
   }
 
@@ -796,7 +801,7 @@ class ServiceChooserTest {
     Set<String> used = new TreeSet<>();
     for (int i = 0; i < 200; i++) {
       Routing routing = Routing.only(i % 2 == 0 ? onNodes("a", "b") : onNodes("c", "d"));
-      used.add(chooser.choose(routing).orElseThrow().entry().node().name());
+      used.add(Balancer.of(chooser).choose(routing).orElseThrow().entry().node().name());
     }
     assertThat(used).hasSize(4);
   }
@@ -814,7 +819,7 @@ class ServiceChooserTest {
     assertThat(chosenNodes(chooser, required.and(Routing.prefer(onNodes("c")))))
         .containsExactly("a", "b");
 
-    chooser.choose(required).orElseThrow().begin().end(CallOutcome.SUCCESS);
+    Balancer.of(chooser).choose(required).orElseThrow().begin().end(CallOutcome.SUCCESS);
     assertThat(chosenNodes(chooser, preferred)).containsExactly("a", "b");
   }
 
@@ -825,7 +830,7 @@ class ServiceChooserTest {
   private static Set<String> chosenNodes(ServiceChooser chooser, Routing routing) {
     Set<String> nodes = new TreeSet<>();
     for (int i = 0; i < 200; i++) {
-      nodes.add(chooser.choose(routing).orElseThrow().entry().node().name());
+      nodes.add(Balancer.of(chooser).choose(routing).orElseThrow().entry().node().name());
     }
     return nodes;
   }
@@ -839,10 +844,10 @@ class ServiceChooserTest {
 
   private void assertReturnsAfter(ServiceChooser chooser, int seconds) {
     pass(Duration.ofSeconds(seconds).minusNanos(1));
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a");
-    assertThat(chooser.selection().validUntil()).isPresent();
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a");
+    assertThat(Balancer.of(chooser).selection().validUntil()).isPresent();
     pass(Duration.ofNanos(1));
-    assertThat(nodes(chooser.selection().entries())).containsExactly("a", "b");
+    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("a", "b");
   }
 
   private CallAttempt call(ServiceChooser chooser, String node, CallOutcome outcome) {
@@ -858,7 +863,9 @@ class ServiceChooserTest {
   }
 
   private static Chosen chosen(ServiceChooser chooser, String node) {
-    return chooser.choose(Routing.DEFAULT, entry -> entry.node().name().equals(node)).orElseThrow();
+    return Balancer.of(chooser)
+        .choose(Routing.DEFAULT, entry -> entry.node().name().equals(node))
+        .orElseThrow();
   }
 
   private static String node(CallAttempt attempt) {
@@ -866,7 +873,7 @@ class ServiceChooserTest {
   }
 
   private static String chosenNode(ServiceChooser chooser) {
-    return chooser.choose().orElseThrow().entry().node().name();
+    return Balancer.of(chooser).choose().orElseThrow().entry().node().name();
   }
 
   private static int choicesOf(ServiceChooser chooser, String node) {

@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 /**
  * The mean and the variance of recent samples. A sample loses weight with each later sample, and

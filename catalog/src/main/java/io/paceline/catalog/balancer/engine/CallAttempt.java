@@ -1,11 +1,14 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.balancer.InstanceLoad.Identity;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.engine.InstanceLoad.Identity;
 import io.paceline.catalog.registry.probe.PortProbe.Answer;
 import io.paceline.common.concurrent.SharedThreads;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 /**
  * Tells whether a service is overloaded, as one caller sees it: no instance has room for the calls

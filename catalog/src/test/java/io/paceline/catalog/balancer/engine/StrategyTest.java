@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import static io.paceline.catalog.balancer.eligibility.Instances.many;
 import static io.paceline.catalog.balancer.eligibility.Instances.on;
@@ -34,7 +34,7 @@ class StrategyTest {
       turn.set(first);
       List<Integer> chosen = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        chosen.add(choose(Strategy.roundRobin(), three, IDLE));
+        chosen.add(choose(Picker.roundRobin(), three, IDLE));
       }
       assertThat(chosen).as("from %s", first).containsExactlyInAnyOrder(0, 1, 2);
     }
@@ -45,7 +45,7 @@ class StrategyTest {
     Shares selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
-      count[choose(Strategy.roundRobin(), selection, IDLE)]++;
+      count[choose(Picker.roundRobin(), selection, IDLE)]++;
       for (int k = 0; k < 3; k++) {
         assertThat((double) count[k])
             .as("choice %s, seed %s", i, seed)
@@ -57,7 +57,7 @@ class StrategyTest {
   @Test
   void random_choices_follow_the_weights() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
-    int[] count = choices(Strategy.randomWeighted(() -> random), selection, IDLE);
+    int[] count = choices(Picker.randomWeighted(() -> random), selection, IDLE);
     assertThat(count[0] / 20_000.0).as("seed %s", seed).isEqualTo(0.1, offset(0.02));
     assertThat(count[1] / 20_000.0).as("seed %s", seed).isEqualTo(0.3, offset(0.02));
   }
@@ -66,21 +66,21 @@ class StrategyTest {
   @Promise("B2")
   void instances_with_the_same_load_take_turns() {
     Loads busy = (index, now) -> 7;
-    assertThat(choices(Strategy.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);
-    assertThat(choices(Strategy.leastLoaded(), select(many(4)), busy)).containsOnly(5_000);
+    assertThat(choices(Picker.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);
+    assertThat(choices(Picker.leastLoaded(), select(many(4)), busy)).containsOnly(5_000);
   }
 
   @Test
   void the_turns_of_loaded_instances_are_shared_evenly_by_the_others() {
     Loads loads = (index, now) -> index < 4 ? 3 : 2;
-    assertThat(choices(Strategy.leastLoaded(), select(many(8)), loads))
+    assertThat(choices(Picker.leastLoaded(), select(many(8)), loads))
         .containsExactly(0, 0, 0, 0, 5_000, 5_000, 5_000, 5_000);
   }
 
   @Test
   void idle_instances_get_calls_by_their_weights() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
-    assertThat(choices(Strategy.leastLoaded(), selection, IDLE)[0])
+    assertThat(choices(Picker.leastLoaded(), selection, IDLE)[0])
         .as("seed %s", seed)
         .isBetween(3_990, 4_010);
   }
@@ -88,15 +88,15 @@ class StrategyTest {
   @Test
   void an_instance_with_a_small_weight_takes_a_turn_only_if_the_other_is_that_much_more_loaded() {
     Shares selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
-    assertThat(choices(Strategy.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 3)[0])
+    assertThat(choices(Picker.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 3)[0])
         .as("seed %s", seed)
         .isBetween(3_990, 4_010);
-    assertThat(choices(Strategy.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 5)[1]).isZero();
+    assertThat(choices(Picker.leastLoaded(), selection, (i, now) -> i == 0 ? 1 : 5)[1]).isZero();
   }
 
   @Test
   void one_instance_is_always_the_least_loaded() {
-    assertThat(choose(Strategy.leastLoaded(), select(many(1)), (i, now) -> 9)).isZero();
+    assertThat(choose(Picker.leastLoaded(), select(many(1)), (i, now) -> 9)).isZero();
   }
 
   @Test
@@ -127,11 +127,11 @@ class StrategyTest {
     assertThat(moved / 10_000.0).isEqualTo(0.1, offset(0.02));
   }
 
-  private int choose(Strategy strategy, Shares selection, Loads loads) {
+  private int choose(Picker strategy, Shares selection, Loads loads) {
     return strategy.choose(selection, turn, loads, 0);
   }
 
-  private int[] choices(Strategy strategy, Shares selection, Loads loads) {
+  private int[] choices(Picker strategy, Shares selection, Loads loads) {
     int[] count = new int[selection.size()];
     for (int i = 0; i < 20_000; i++) {
       count[choose(strategy, selection, loads)]++;

@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 /** The load of the instances among which a strategy chooses, as observed by one caller. */
 @FunctionalInterface

@@ -1,6 +1,8 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.ServiceChooser;
 import java.util.Optional;
 
 /**
@@ -11,13 +13,13 @@ public final class Chosen {
   /** This object as an optional. It is cached, so that choosing allocates nothing. */
   final Optional<Chosen> present = Optional.of(this);
 
-  private final ServiceChooser chooser;
+  private final Balancer chooser;
   private final ServiceEntry entry;
   private final InstanceLoad load;
   private final HostProbe host;
   private final Routing routing;
 
-  Chosen(ServiceChooser chooser, ServiceEntry entry, InstanceLoad load) {
+  Chosen(Balancer chooser, ServiceEntry entry, InstanceLoad load) {
     this(
         chooser,
         entry,
@@ -27,11 +29,7 @@ public final class Chosen {
   }
 
   private Chosen(
-      ServiceChooser chooser,
-      ServiceEntry entry,
-      InstanceLoad load,
-      HostProbe host,
-      Routing routing) {
+      Balancer chooser, ServiceEntry entry, InstanceLoad load, HostProbe host, Routing routing) {
     this.chooser = chooser;
     this.entry = entry;
     this.load = load;
@@ -61,7 +59,7 @@ public final class Chosen {
     return routing;
   }
 
-  ServiceChooser chooser() {
+  Balancer chooser() {
     return chooser;
   }
 

@@ -1,8 +1,9 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.balancer.Ejection.Change;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.engine.Ejection.Change;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

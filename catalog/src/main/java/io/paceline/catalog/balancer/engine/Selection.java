@@ -1,7 +1,8 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.eligibility.Shares;
 import java.time.Instant;
 import java.util.List;

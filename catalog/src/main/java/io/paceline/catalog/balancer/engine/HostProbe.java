@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;

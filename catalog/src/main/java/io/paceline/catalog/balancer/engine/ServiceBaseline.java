@@ -1,4 +1,4 @@
-package io.paceline.catalog.balancer;
+package io.paceline.catalog.balancer.engine;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;

@@ -1,0 +1,69 @@
+package io.paceline.catalog.balancer.engine;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@link Balancer#callAsync}, with its retries. */
+final class AsyncCall<T extends @Nullable Object> {
+  private final Function<ServiceEntry, ? extends CompletionStage<T>> call;
+  private final Function<? super T, CallOutcome> outcome;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+
+  AsyncCall(
+      Function<ServiceEntry, ? extends CompletionStage<T>> call,
+      Function<? super T, CallOutcome> outcome) {
+    this.call = call;
+    this.outcome = outcome;
+  }
+
+  CompletableFuture<T> start(Balancer balancer, Routing routing) {
+    Futures.attempt(balancer::loaded)
+        .thenRun(
+            () ->
+                balancer
+                    .choose(routing)
+                    .map(Chosen::begin)
+                    .ifPresentOrElse(this::send, () -> fail(balancer.noInstance(routing))))
+        .exceptionally(this::fail);
+    return result;
+  }
+
+  private void send(CallAttempt attempt) {
+    result.whenComplete((response, failure) -> attempt.close());
+    if (result.isDone()) {
+      return; // the caller has cancelled the call
+    }
+    call.apply(attempt.entry())
+        .thenAccept(
+            response -> {
+              attempt.end(outcome.apply(response));
+              result.complete(response);
+            })
+        // Judging a failure may block for a probe, and this thread may be the client's event loop.
+        .exceptionallyAsync(
+            failure -> retry(attempt, Futures.unwrap(failure)), SharedThreads.EXECUTOR)
+        .exceptionally(this::fail);
+  }
+
+  private @Nullable Void retry(CallAttempt attempt, Throwable failure) {
+    if (failure instanceof IOException || failure instanceof TimeoutException) {
+      attempt.fail(failure);
+    }
+    attempt.retry().ifPresentOrElse(this::send, () -> fail(failure));
+    return null;
+  }
+
+  private @Nullable Void fail(Throwable failure) {
+    result.completeExceptionally(Futures.unwrap(failure));
+    return null;
+  }
+}

@@ -1,0 +1,96 @@
+package io.paceline.catalog.balancer.engine;
+
+import io.paceline.catalog.balancer.Strategy;
+import io.paceline.catalog.balancer.eligibility.Shares;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Implements a {@link Strategy}. Thread-safe; a choice allocates nothing. */
+final class Picker {
+  /** The golden ratio as a fraction of 2^64. */
+  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+  private interface Rule {
+    int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
+  }
+
+  private final Rule rule;
+
+  private Picker(Rule rule) {
+    this.rule = rule;
+  }
+
+  /**
+   * Returns the index of the chosen instance.
+   *
+   * @param shares not empty
+   * @param turn the position of the chooser in its round robin; not negative
+   * @param loads what the caller observed
+   */
+  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos) {
+    return rule.choose(shares, turn, loads, nowNanos);
+  }
+
+  static Picker roundRobin() {
+    return new Picker((shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares));
+  }
+
+  static Picker of(Strategy strategy) {
+    return switch (strategy) {
+      case LEAST_LOADED -> leastLoaded();
+      case ROUND_ROBIN -> roundRobin();
+      case RANDOM -> randomWeighted(ThreadLocalRandom::current);
+    };
+  }
+
+  static Picker randomWeighted(Supplier<? extends RandomGenerator> random) {
+    return new Picker((shares, turn, loads, now) -> shares.at(random.get().nextDouble()));
+  }
+
+  static Picker leastLoaded() {
+    return new Picker((shares, turn, loads, now) -> cheapest(shares, turn, loads, now));
+  }
+
+  /**
+   * Returns the instance whose turn it is. If weights differ, turns step through the shares by the
+   * golden ratio. This low-discrepancy sequence visits instances evenly and in proportion, and
+   * needs only a counter [1].
+   *
+   * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
+   */
+  private static int ownerOf(long turn, Shares shares) {
+    return shares.isUniform()
+        ? (int) (turn % shares.size())
+        : shares.at(((turn * GOLDEN) >>> 11) * 0x1p-53);
+  }
+
+  /**
+   * Returns the instance with the lowest cost, and of several the next in turn. The search ends at
+   * the first idle instance, which usually is the one whose turn it is.
+   */
+  private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
+    long turn = turns.getAndIncrement();
+    int owner = ownerOf(turn, shares);
+    int best = owner;
+    double bestCost = loads.cost(owner, nowNanos);
+    int skipped = 0;
+    for (int step = 0; step < shares.size() && bestCost > Loads.IDLE; step++) {
+      int other = (int) ((turn + step) % shares.size());
+      // An instance with a small share is often idle, and must not get more calls for that reason.
+      double handicap =
+          shares.isUniform() ? 1 : Math.max(1, shares.share(owner) / shares.share(other));
+      double cost = other == owner ? bestCost : loads.cost(other, nowNanos) * handicap;
+      if (cost < bestCost) {
+        best = other;
+        bestCost = cost;
+        skipped = step;
+      }
+    }
+    if (skipped > 0 && shares.isUniform()) {
+      turns.addAndGet(skipped); // otherwise the neighbour of a bad instance would get two turns
+    }
+    return best;
+  }
+}

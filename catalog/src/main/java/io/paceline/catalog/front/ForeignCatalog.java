@@ -1,0 +1,93 @@
+package io.paceline.catalog.front;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.catalog.source.SourceListener;
+import io.paceline.common.concurrent.Futures;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Presents an application's own {@link ServiceCatalog} to choosers and servers. It forwards all
+ * waits and watches, so it holds no subscription and needs no closing.
+ */
+final class ForeignCatalog extends CatalogFront {
+  private final ServiceCatalog catalog;
+
+  ForeignCatalog(ServiceCatalog catalog) {
+    super(new Source(catalog));
+    this.catalog = catalog;
+  }
+
+  @Override
+  public CompletableFuture<Void> ready() {
+    return catalog.ready();
+  }
+
+  @Override
+  public CompletableFuture<Void> load(String service, Scope scope) {
+    return catalog.load(service);
+  }
+
+  @Override
+  public Subscription watch(String service, ServiceListener listener, Executor executor) {
+    return catalog.watch(service, listener, executor);
+  }
+
+  @Override
+  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return catalog.watchAll(listener, executor);
+  }
+
+  private record Source(ServiceCatalog catalog) implements CatalogSource {
+    @Override
+    public CatalogSnapshot snapshot() {
+      return catalog.snapshot();
+    }
+
+    @Override
+    public Subscription subscribe(SourceListener listener) {
+      return catalog.watchAll(snapshot -> listener.onChange().run());
+    }
+
+    @Override
+    public boolean request(String service) {
+      return !service.equals(ALL) && !catalog.load(service).isDone();
+    }
+
+    @Override
+    public Subscription retain(String service) {
+      return service.equals(ALL)
+          ? catalog.watchAll(snapshot -> {})
+          : catalog.watch(service, event -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> caughtUp() {
+      return Futures.DONE;
+    }
+
+    @Override
+    public Failover.Permission failover(String service) {
+      return Failover.Permission.ALLOWED;
+    }
+
+    @Override
+    public Optional<ForwardedLookups> forwardedLookups() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void requestProbe(ServiceEntry entry) {}
+
+    @Override
+    public void close() {}
+  }
+}
