@@ -93,8 +93,11 @@
     <quarkus.version>3.33.2</quarkus.version>
     <failOnWarnings>false</failOnWarnings>
     <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profiles "interop" and "extended" select the others. -->
-    <paceline.suite>portable</paceline.suite>
-    <test.tags>!interop &amp; !extended &amp; !expensive</test.tags>
+    <paceline.suite>default</paceline.suite>
+    <test.tags>!interop &amp; !extended</test.tags>
+    <!-- For the modules of the test tools, whose own tests are all in the other two suites. -Dtest=NAME overrides the exclusion. -->
+    <tools.test.excludes>**/*</tools.test.excludes>
+    <tools.test.tags>!interop &amp; !extended</tools.test.tags>
     <!-- A test named with -Dtest or -Dit.test is in only one of the modules that -am builds. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -108,6 +111,8 @@
     <!-- For the command line: more options for the JVMs of tests, and whether to keep the runnable jars as they are. -->
     <argLine />
     <shade.skip>false</shade.skip>
+    <!-- The profile "coverage" sets this JVM option while the build runs. -->
+    <jacoco.agent />
     <surefire.version>3.6.1</surefire.version>
   </properties>
 
@@ -384,7 +389,7 @@
               <paceline.suite>${paceline.suite}</paceline.suite>
             </systemPropertyVariables>
             <forkCount>${test.processes}</forkCount>
-            <argLine>${test.jvm.options} ${argLine}</argLine>
+            <argLine>${test.jvm.options} @{jacoco.agent} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
             <printSummary>false</printSummary>
@@ -403,7 +408,7 @@
               <paceline.suite>${paceline.suite}</paceline.suite>
             </systemPropertyVariables>
             <forkCount>${test.processes}</forkCount>
-            <argLine>${test.jvm.options} ${argLine}</argLine>
+            <argLine>${test.jvm.options} @{jacoco.agent} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
             <printSummary>false</printSummary>
@@ -506,29 +511,18 @@
     </profile>
 
     <profile>
-      <!-- All portable tests, also those that are marked @Expensive. -Dtest=NAME activates it, so that a test that is named always runs. -->
-      <id>expensive</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <test.tags>!interop &amp; !extended</test.tags>
-      </properties>
-    </profile>
-
-    <profile>
-      <!-- The tests that need Linux, root or real programs, and the expensive ones. .ci/interop installs the programs and uses this profile. -->
+      <!-- The tests that need Linux, root or real programs, and those of the test tools. .ci/interop installs the programs and uses this profile. -->
       <id>interop</id>
       <properties>
         <paceline.suite>interop</paceline.suite>
-        <test.tags>(interop | both-suites | expensive) &amp; !extended</test.tags>
+        <test.tags>interop &amp; !extended</test.tags>
+        <tools.test.excludes />
+        <tools.test.tags>!extended</tools.test.tags>
       </properties>
     </profile>
 
     <profile>
-      <!-- The tests that need only Consul's HTTP API. Testcontainers runs the servers in the developer's own Docker. -->
+      <!-- Another way to run the interop tests that need only Consul's HTTP API. Testcontainers runs the servers in the developer's own Docker. -->
       <id>consul-docker</id>
       <properties>
         <paceline.suite>interop</paceline.suite>
@@ -546,7 +540,60 @@
         <!-- A tag expression that selects some of the tests. The default selects all. -->
         <extended.part>any()</extended.part>
         <test.tags>(extended | randomized) &amp; (${extended.part})</test.tags>
+        <tools.test.excludes />
+        <tools.test.tags>(extended | randomized) &amp; (${extended.part})</tools.test.tags>
       </properties>
+    </profile>
+
+    <profile>
+      <!-- Measures which lines the tests run. tests/coverage writes the report, and .ci/coverage prints its totals. -->
+      <id>coverage</id>
+      <modules>
+        <module>tests/coverage</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- All JVMs of a module's tests append to one file, which must not have the data of an earlier run. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>earlier-coverage</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>jacoco.exec</includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <includes>io.paceline.*</includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <profile>

@@ -9,7 +9,7 @@ permissions:
   contents: read
 
 jobs:
-  portable:
+  default:
     strategy:
       fail-fast: false
       matrix:
@@ -24,7 +24,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: mvn -B verify -Pexpensive
+      - run: mvn -B verify
 
   interop:
     runs-on: ubuntu-latest

@@ -51,7 +51,7 @@ jobs:
           java-version: 21
           set-java-home: false
       - run: mvn -B install -DskipTests
-      - run: mvn -B verify -Pnative,expensive -pl sidecar -Dtest=none
+      - run: mvn -B verify -Pnative -pl sidecar -Dtest=none
       - run: .ci/interop -Pnative -DskipNativeBuild -pl sidecar,tests/system -Dtest=none
 
   # Not a part of .ci/extended, because its result depends on an online database.

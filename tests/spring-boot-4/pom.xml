@@ -18,8 +18,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <spotless.check.skip>true</spotless.check.skip>
-    <!-- The portable suite starts applications, the interop suite calls through each client, and the extended suite runs all tests. -->
-    <surefire.includes>PacelineAutoConfigurationTest</surefire.includes>
+    <!-- The interop suite starts applications and calls through each client. The extended suite runs all tests. -->
+    <surefire.includes>PacelineAutoConfigurationTest,LoadBalancerTest</surefire.includes>
+    <surefire.excludes>${tools.test.excludes}</surefire.excludes>
+    <test.tags>${tools.test.tags}</test.tags>
   </properties>
 
   <dependencyManagement>
@@ -188,13 +190,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>interop</id>
-      <properties>
-        <surefire.includes>LoadBalancerTest</surefire.includes>
-        <test.tags>!extended</test.tags>
-      </properties>
-    </profile>
     <profile>
       <id>extended</id>
       <properties>

@@ -20,6 +20,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
+    <surefire.excludes>${tools.test.excludes}</surefire.excludes>
+    <test.tags>${tools.test.tags}</test.tags>
   </properties>
 
   <dependencies>

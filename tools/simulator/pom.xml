@@ -17,6 +17,8 @@
     <module.name>io.paceline.simulator</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.processes>2</test.processes>
+    <surefire.excludes>${tools.test.excludes}</surefire.excludes>
+    <test.tags>${tools.test.tags}</test.tags>
   </properties>
 
   <dependencies>

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.GossipTuning;
-import io.paceline.testing.Expensive;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Deploys and undeploys an application as a servlet container does. It needs a JVM of its own: a
  * thread of the JDK keeps the class loader of whichever code started it first.
  */
-@Expensive
 class UnloadingTest {
   @TempDir Path directory;
 

@@ -6,11 +6,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.paceline.testing.Expensive;
 import org.junit.jupiter.api.Test;
 
 /** This module's dependencies, as docs/ARCHITECTURE.md describes them. */
-@Expensive
 final class ConsulArchitectureTest {
   @Test
   void only_the_gossip_package_depends_on_gossip() {

@@ -4,12 +4,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The rules inside the package of multicast DNS (ADR 46). */
-@ArchTag("expensive") // ArchUnit ignores the tags of JUnit, such as @Expensive
 @AnalyzeClasses(packages = "io.paceline.dns", importOptions = DoNotIncludeTests.class)
 final class DnsArchitectureTest {
 

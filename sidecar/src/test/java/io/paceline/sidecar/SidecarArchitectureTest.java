@@ -8,7 +8,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.Paceline;
@@ -20,7 +19,6 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.sidecar.agent.Agent;
 
 /** The agent adds only HTTP, files and signals to {@link Paceline} (docs/ARCHITECTURE.md). */
-@ArchTag("expensive") // ArchUnit ignores the tags of JUnit, such as @Expensive
 @AnalyzeClasses(packages = "io.paceline.sidecar", importOptions = DoNotIncludeTests.class)
 final class SidecarArchitectureTest {
   @ArchTest

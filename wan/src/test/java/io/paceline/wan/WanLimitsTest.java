@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
@@ -18,7 +17,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A gateway whose clients are unauthorized, silent or slow. */
-@Expensive
 final class WanLimitsTest extends WanFixture {
   private static final byte[] PLAIN_POOL_FRAME = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1};
 

@@ -8,7 +8,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
 import io.paceline.wan.config.WanConfig;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Datacenters that are linked by mutual TLS. */
-@Expensive
 final class WanTlsTest extends WanFixture {
   @Test
   @Promise("W2")

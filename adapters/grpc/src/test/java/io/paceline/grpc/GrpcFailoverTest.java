@@ -12,7 +12,6 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.paceline.Paceline;
-import io.paceline.testing.Expensive;
 import io.paceline.testkit.TestCluster;
 import io.paceline.testkit.TestClusterExtension;
 import io.paceline.testkit.TestNode;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Real gRPC servers, each with a node of its own, and a channel that finds them. */
-@Expensive
 @Timeout(180)
 @ExtendWith(TestClusterExtension.class)
 class GrpcFailoverTest {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.Paceline;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Ports;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.springframework.http.MediaType;
 import org.springframework.web.client.RestClient;
 
 /** What probes, deployment scripts and dashboards expect of a Spring application. */
-@Expensive
 @Timeout(180)
 class ActuatorConventionsTest {
   @Configuration(proxyBeanMethods = false)

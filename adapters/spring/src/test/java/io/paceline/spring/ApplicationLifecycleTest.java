@@ -10,7 +10,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -38,7 +37,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** When an application is offered to callers, from its start to its stop. */
-@Expensive
 @Timeout(180)
 class ApplicationLifecycleTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.paceline.catalog.balancer.NoInstanceException;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.http.HttpClient;
 import javax.net.ssl.SSLContext;
@@ -20,7 +19,6 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
 /** The rules of calls that need other properties than those of the contract. */
-@Expensive
 class CalledServiceTest {
   private static ConfigurableApplicationContext caller;
 

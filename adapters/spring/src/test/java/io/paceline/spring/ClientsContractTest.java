@@ -3,7 +3,6 @@ package io.paceline.spring;
 import static java.util.Objects.requireNonNull;
 
 import feign.Request.Options;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.fakes.AdapterContract;
 import java.io.IOException;
@@ -45,7 +44,6 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Spring's clients keep the contract. The extended suite has their less usual transports. */
-@Expensive
 class ClientsContractTest {
   private static final String UNINTERRUPTIBLE = "the transport does not react to an interrupt";
   private static final String UNWATCHED = "the transport cannot be stopped while it connects";

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.testing.Expensive;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -31,7 +30,6 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 /** Spring Cloud Gateway keeps the contract for the calls that it forwards. */
-@Expensive
 class GatewayContractTest extends ForwardingContract {
   // By the ID of the route.
   private static final Map<String, Route> routes = new ConcurrentHashMap<>();

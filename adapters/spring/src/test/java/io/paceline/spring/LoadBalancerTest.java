@@ -14,7 +14,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import io.paceline.testing.fakes.SilentHost;
@@ -81,7 +80,6 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** An application calls real servers through Spring Cloud LoadBalancer. Each test has a service. */
-@Expensive
 @Timeout(180)
 @SuppressWarnings("removal") // RestTemplate, on Spring Boot 4
 class LoadBalancerTest {

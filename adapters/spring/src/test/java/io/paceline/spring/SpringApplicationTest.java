@@ -8,7 +8,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.testing.Expensive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.web.client.RestClient;
 
 /** Two applications as a user writes them, each with a web server and a node on loopback. */
-@Expensive
 @Timeout(180)
 class SpringApplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -1,6 +1,5 @@
 package io.paceline.dns.server;
 
-import io.paceline.testing.BothSuites;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,10 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test that takes a {@link NettyTransport}: NIO in the portable suite, epoll in the other. */
-@BothSuites
+/** A test that runs with NIO, and also with epoll where the platform has it. */
 @ParameterizedTest
-@MethodSource("io.paceline.dns.server.NettyTransports#ofSuite")
+@MethodSource("io.paceline.dns.server.NettyTransports#all")
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface EachTransport {}

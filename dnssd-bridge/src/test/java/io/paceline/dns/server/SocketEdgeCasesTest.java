@@ -9,15 +9,12 @@ import io.paceline.dns.LoopbackDns;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
-import io.paceline.testing.BothSuites;
-import io.paceline.testing.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,16 +22,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * The odd queries again, through the sockets: UDP and TCP, IPv4 and IPv6. {@code
- * QueryEdgeCasesTest} and {@code EdnsEdgeCasesTest} verify the responses in detail.
+ * The odd queries again, through the sockets: UDP and TCP. {@code QueryEdgeCasesTest} and {@code
+ * EdnsEdgeCasesTest} verify the responses in detail.
  */
-@BothSuites
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SocketEdgeCasesTest {
   private static final String WEB = "web.service.consul";
   private static final int NOTHING = -1;
@@ -42,7 +40,7 @@ class SocketEdgeCasesTest {
   private static final int ID = 0x1234;
   private static final int NEXT_ID = 0x4321;
 
-  private static List<DnsServer> servers;
+  private DnsServer server;
 
   /**
    * A received message and how it is answered.
@@ -117,23 +115,24 @@ class SocketEdgeCasesTest {
     return web().opt(1_232, RawQuery.option(10, new int[length]));
   }
 
+  String address() {
+    return "127.0.0.1";
+  }
+
   @BeforeAll
-  static void start() throws IOException {
-    servers = new ArrayList<>();
-    for (String address : Suite.cases(List.of("127.0.0.1"), List.of("::1")).toList()) {
-      DnsConfig config = LoopbackDns.config(address).build();
-      servers.add(DnsServer.start(config, ConsulVectorCatalog.load().front()));
-    }
+  void start() throws IOException {
+    DnsConfig config = LoopbackDns.config(address()).build();
+    server = DnsServer.start(config, ConsulVectorCatalog.load().front());
   }
 
   @AfterAll
-  static void stop() {
-    servers.forEach(DnsServer::close);
+  void stop() {
+    server.close();
   }
 
   @TestFactory
   Stream<DynamicTest> every_odd_message_is_answered_alike_by_all_ways() {
-    return servers.stream().flatMap(server -> rows().stream().flatMap(row -> tests(row, server)));
+    return rows().stream().flatMap(row -> tests(row, server));
   }
 
   private static Stream<DynamicTest> tests(Row row, DnsServer server) {
@@ -146,12 +145,9 @@ class SocketEdgeCasesTest {
   @TestFactory
   Stream<DynamicTest> fewer_than_12_bytes_are_dropped() {
     byte[] cut = Arrays.copyOf(web().build(), 11);
-    return servers.stream()
-        .flatMap(
-            server ->
-                Stream.of(
-                    dynamicTest("UDP", () -> assertSilent(exchangeUdp(server, cut, next()))),
-                    dynamicTest("TCP", () -> assertSilent(exchangeTcp(server, cut, next())))));
+    return Stream.of(
+        dynamicTest("UDP", () -> assertSilent(exchangeUdp(server, cut, next()))),
+        dynamicTest("TCP", () -> assertSilent(exchangeTcp(server, cut, next()))));
   }
 
   private static byte[] next() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * those of the requirements and chance could exceed them, so the seed is fixed: a failure is a
  * change of the code. Try others with {@code -Dpaceline.seed=SEED}.
  */
-@Expensive
 class CatalogTrafficTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogTrafficTest.class);
 

@@ -7,14 +7,12 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
-import io.paceline.testing.Expensive;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A member joins a catalog in which each owner's log fills a page. */
-@Expensive
 class CatchUpTest {
   private static final int OWNERS = 4;
   private static final int INSTANCES_EACH = 20;

@@ -7,7 +7,6 @@ import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Randomized;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * this version does not know, and those that know its tag get messages that this version has no
  * kind for.
  */
-@Expensive
 @Randomized
 class MixedVersionsTest {
   private static final int LATER = CatalogProtocol.VERSION + 1;

@@ -1,6 +1,5 @@
 package io.paceline.gossip.transport;
 
-import io.paceline.testing.BothSuites;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,8 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test that takes an {@link EventLoops.Io}: NIO in the portable suite, epoll in the other. */
-@BothSuites
+/** A test that runs with NIO, and also with epoll where the platform has it. */
 @ParameterizedTest
 @MethodSource("io.paceline.gossip.transport.RunningDriver#kindsOfIo")
 @Retention(RetentionPolicy.RUNTIME)

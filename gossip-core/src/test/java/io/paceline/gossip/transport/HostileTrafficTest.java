@@ -17,7 +17,6 @@ import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Attacks a node on real sockets. After each attack the node answers a ping, and holds nothing that
  * it did not hold before.
  */
-@Expensive
 final class HostileTrafficTest {
   private static final Duration SHORT = Duration.ofMillis(500);
   private static final Duration LONG = Duration.ofSeconds(60);

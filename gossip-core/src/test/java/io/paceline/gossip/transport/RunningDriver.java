@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +33,7 @@ final class RunningDriver implements AutoCloseable {
   volatile Runnable afterEvent = () -> {};
 
   static Stream<EventLoops.Io> kindsOfIo() {
-    return Suite.cases(List.of(EventLoops.Io.NIO), List.of(EventLoops.Io.EPOLL));
+    return Stream.of(EventLoops.Io.NIO, EventLoops.Io.best()).distinct();
   }
 
   RunningDriver(EventLoops.Io io, WireOptions wire, Duration streamTimeout) throws IOException {

@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.paceline.common.tls.PemTls;
 import io.paceline.sidecar.cli.Agents;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-@Expensive
 class AgentCertificatesTest {
   private static final String WAN =
       "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Secrets;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that say what is wrong, against real agents. */
-@Expensive
 @Timeout(120)
 class DiagnosisCommandsTest {
   private record Result(int status, String out) {}

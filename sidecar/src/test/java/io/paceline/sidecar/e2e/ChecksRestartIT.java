@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
 import io.paceline.testing.agent.CheckedApplication;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of services and their checks when an agent with a data directory is killed. */
-@Expensive
 class ChecksRestartIT {
 
   @TempDir Path directory;

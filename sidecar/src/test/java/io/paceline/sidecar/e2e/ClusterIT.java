@@ -9,7 +9,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.PacelineJar.Result;
@@ -36,7 +35,6 @@ import org.xbill.DNS.Type;
  * Agents from the packaged jar, used as their users use them: two that all tests share, and a third
  * for each test that stops one.
  */
-@Expensive
 class ClusterIT {
   private static final int ALIVE = 1; // Serf's numbers
   private static final int LEFT = 3;

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import io.paceline.sidecar.e2e.ConsulDifferences.Difference;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * status, content type, the presence of Consul's headers and every JSON field. {@link
  * ConsulDifferences} lists the intended differences with their reasons.
  */
-@Expensive
 class ConsulContractIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int REQUESTS = 145;

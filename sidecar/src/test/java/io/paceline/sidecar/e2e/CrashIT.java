@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The owner of a service is killed while clients ask for it. */
-@Expensive
 class CrashIT {
   private static final Duration CHANGED_MAX = Duration.ofSeconds(90);
   private static final String QUESTION = "web.service.consul";

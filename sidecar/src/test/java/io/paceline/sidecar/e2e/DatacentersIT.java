@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.agent.RunningAgent;
@@ -24,7 +23,6 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Datacenters of real processes, each with its own gossip key, linked by mutual TLS. */
-@Expensive
 class DatacentersIT {
   @TempDir Path directory;
 

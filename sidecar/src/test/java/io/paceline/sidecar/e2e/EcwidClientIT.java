@@ -10,7 +10,6 @@ import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.health.model.HealthService;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The client library that Spring Cloud Consul 4 and many others are built on, and the calls that
  * Spring Cloud makes: register with a TTL check, heartbeat, watch the catalog, look up, deregister.
  */
-@Expensive
 class EcwidClientIT {
   @TempDir Path directory;
 

@@ -3,7 +3,6 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Expensive;
 import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.nio.file.Path;
@@ -41,7 +40,6 @@ class FirstStepsIT {
   }
 
   @Test
-  @Expensive
   void second_agent_with_the_same_name_ends_and_names_the_option(@TempDir Path other) {
     try (RunningAgent peer = RunningAgent.start(directory, "peer", "--join", agent.gossip())) {
       await().until(() -> run("members").out().contains(peer.name()));
@@ -53,7 +51,6 @@ class FirstStepsIT {
   }
 
   @Test
-  @Expensive
   void check_and_maintenance_decide_the_health_of_an_instance() {
     String url = "http://" + agent.http();
     run("register", "--name", "web", "--port", "80", "--check", url + "/healthz");

@@ -3,7 +3,6 @@ package io.paceline.sidecar.e2e;
 import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Expensive;
 import io.paceline.testing.agent.JvmOnly;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The agent overrides some of Netty's settings, and an operator may set them back. */
-@Expensive
 @JvmOnly
 class NettySettingsIT {
   @TempDir Path directory;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operator commands and third-party tools against two packaged agents with encrypted gossip. */
-@Expensive
 class OperatorIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
   private static final String NEXT = "AAECAwQFBgcICQoLDA0ODw==";

@@ -3,7 +3,6 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Interop;
 import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a data directory is for. */
-@Expensive
 class RestartIT {
   @TempDir Path directory;
 

@@ -16,7 +16,6 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.GeneratedPage;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.Test;
  * Compares docs/ARCHITECTURE.md and docs/reference/api-stability.md with the compiled classes of
  * all modules.
  */
-@Expensive
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String NOT_SHIPPED = "tests|tools|examples";

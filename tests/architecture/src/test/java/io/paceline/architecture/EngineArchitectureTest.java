@@ -10,7 +10,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.gossip.wire.Keyring;
@@ -26,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** The protocol engines are deterministic, and only the transports know sockets. */
-@ArchTag("expensive") // ArchUnit ignores the tags of JUnit, such as @Expensive
 @AnalyzeClasses(
     packages = {"io.paceline.gossip", "io.paceline.wan"},
     importOptions = DoNotIncludeTests.class)

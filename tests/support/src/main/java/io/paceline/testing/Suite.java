@@ -1,15 +1,13 @@
 package io.paceline.testing;
 
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The suites of tests. Maven selects the tests of a suite by their tags, and names the suite in the
  * system property {@code paceline.suite}. Without that property, as in an IDE, all of them run.
  */
 public enum Suite {
-  /** {@code mvn verify}: needs a JDK and 127.0.0.1, and is the same on every machine. */
-  PORTABLE,
+  /** {@code mvn verify}: needs only a JDK and 127.0.0.1. */
+  DEFAULT,
 
   /** {@code .ci/interop}: needs Linux, root and real programs, and fails if one is missing. */
   INTEROP,
@@ -31,12 +29,5 @@ public enum Suite {
   public static int rounds(int few, int many) {
     boolean extended = RUNNING.equalsIgnoreCase(EXTENDED.name());
     return Integer.getInteger("paceline.rounds", extended ? many : few);
-  }
-
-  /** The cases of a test in {@link BothSuites} that belong to this run. */
-  public static <T> Stream<T> cases(List<T> portable, List<T> interop) {
-    return Stream.concat(
-        PORTABLE.isRunning() ? portable.stream() : Stream.empty(),
-        INTEROP.isRunning() ? interop.stream() : Stream.empty());
   }
 }

@@ -3,7 +3,6 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.cli.SimulatorMain;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Randomized;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
  * The same seed does the same in processes of their own: what differs from one JVM run to the next,
  * such as the order of {@code Set.of} or identity hash codes, shows here and nowhere else.
  */
-@Expensive
 class DeterminismTest {
   private static final Path THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   private static final long[] SEEDS = {11, 12, 13, 14};

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
  * of the other services, and fills the agent until it is refused. No answer about the others may
  * change, and their own token must still be able to do all that it could do before.
  */
-@Expensive
 @Randomized
 class HostileTokenTest {
   private static final int REQUESTS = Suite.rounds(100, 30_000);

@@ -2,12 +2,10 @@ package io.paceline.simulator.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Expensive;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The goals of rule S1 in virtual time, in a cluster that reports need several hops to cross. */
-@Expensive
 final class CrashRunTest {
   @Test
   void watches_hide_a_killed_member_within_half_a_second() {

@@ -2,13 +2,11 @@ package io.paceline.simulator.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@Expensive
 class FleetRunTest {
   @Test
   @Extended

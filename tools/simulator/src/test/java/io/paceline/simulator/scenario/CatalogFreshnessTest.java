@@ -17,7 +17,6 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member's catalog is current, stale or unknown. Each member owns a service of its name. */
-@Expensive
 class CatalogFreshnessTest {
   private Simulation simulation = new Simulation(1, SimulationOptions.lan());
 

@@ -8,7 +8,6 @@ import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
-import io.paceline.testing.Expensive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member leaves at every moment of a join, as after a SIGTERM during its start. */
-@Expensive
 class LeaveDuringJoinTest {
   private static final int MOMENTS = 200;
   private static final Duration STEP = Duration.ofNanos(30_000);

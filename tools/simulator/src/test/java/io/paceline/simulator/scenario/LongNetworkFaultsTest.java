@@ -9,7 +9,6 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long faults of the network, over many seeds. */
-@Expensive
 @Randomized
 class LongNetworkFaultsTest {
   private static final int SEEDS = Suite.rounds(2, 20);

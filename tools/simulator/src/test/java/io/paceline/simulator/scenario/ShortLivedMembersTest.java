@@ -8,14 +8,12 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.testing.Expensive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Spot instances, batch jobs: members that come and go all day. */
-@Expensive
 class ShortLivedMembersTest {
   private static final int SEEDS = 2;
   private static final int SHORT_LIVED = 100;

@@ -14,7 +14,6 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
-import io.paceline.testing.Expensive;
 import io.paceline.testing.Promise;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.engine.WanStatus;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/reference/datacenters.md, in virtual time. */
-@Expensive
 final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
