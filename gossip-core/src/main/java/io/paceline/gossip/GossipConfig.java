@@ -10,10 +10,8 @@ import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.common.validation.Names;
 import io.paceline.gossip.cluster.Encryption;
-import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.EngineConfig;
-import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
@@ -79,8 +77,6 @@ public abstract class GossipConfig {
         .encryption(Encryption.REQUIRE)
         .allowUnencrypted(false)
         .allow(List.of())
-        .accept(JoinPolicy.ALL.accept())
-        .merge(JoinPolicy.ALL.merge())
         .compression(true)
         .agent(false)
         .checkTargets(address -> true)
@@ -168,10 +164,6 @@ public abstract class GossipConfig {
 
   abstract List<Bytes> keys();
 
-  abstract Predicate<Member> accept();
-
-  abstract Predicate<List<Member>> merge();
-
   abstract Predicate<? super InetAddress> checkTargets();
 
   /** See {@link Builder#serviceValidator}. */
@@ -190,8 +182,9 @@ public abstract class GossipConfig {
     return new GossipSecurity(keys(), encryption(), allowUnencrypted());
   }
 
-  final JoinPolicy joinPolicy() {
-    return new JoinPolicy(allow().stream().map(Cidr::parse).toList(), accept(), merge());
+  final Predicate<InetAddress> allowList() {
+    List<Cidr> blocks = allow().stream().map(Cidr::parse).toList();
+    return ip -> blocks.isEmpty() || blocks.stream().anyMatch(block -> block.contains(ip));
   }
 
   final SerfConfig serf() {
@@ -208,7 +201,7 @@ public abstract class GossipConfig {
       PeerAddress address, boolean hasKeys, Map<String, String> linkTags) {
     return EngineConfig.builder(name(), address, announced(tags(), linkTags), tuning().swim())
         .serf(serf())
-        .joinPolicy(joinPolicy())
+        .allowList(allowList())
         .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
   }
 
@@ -221,7 +214,7 @@ public abstract class GossipConfig {
             encryption() == Encryption.REQUIRE,
             encryption() != Encryption.ACCEPT);
     return new NettyDriver.Settings(
-        name(), bind(), wire, tuning().streamTimeout(), joinPolicy()::allows, providers());
+        name(), bind(), wire, tuning().streamTimeout(), allowList(), providers());
   }
 
   /**
@@ -349,7 +342,7 @@ public abstract class GossipConfig {
    * Rejects an address outside the allow-list, because peers with the same list would reject it.
    */
   final void requireAllowed(String what, InetAddress address) {
-    if (!joinPolicy().allows(address)) {
+    if (!allowList().test(address)) {
       throw new IllegalArgumentException(
           what
               + " ("
@@ -511,21 +504,6 @@ public abstract class GossipConfig {
      * Default: all addresses are allowed.
      */
     public abstract Builder allow(List<String> value);
-
-    /**
-     * Sets a hook that decides whether to admit a peer that is new, rejoins or changes its tags
-     * (memberlist: {@code AliveDelegate}). It runs on the event loop, so it must not block or call
-     * the node. An exception rejects the peer. Without a key, the hook's input is only what the
-     * peer claims.
-     */
-    public abstract Builder accept(Predicate<Member> value);
-
-    /**
-     * Sets a hook that checks the peer's member list during a join (memberlist: {@code
-     * MergeDelegate}). The restrictions of {@link #accept} apply to it too. A rejection cancels the
-     * push/pull, but gossip can still add individual members.
-     */
-    public abstract Builder merge(Predicate<List<Member>> value);
 
     /**
      * Sets whether the node may use a non-loopback address although it has no key, or although

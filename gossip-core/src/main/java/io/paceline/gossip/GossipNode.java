@@ -129,7 +129,7 @@ public final class GossipNode implements AutoCloseable {
             config.name(),
             config.advertise(),
             config.network(),
-            config.joinPolicy()::allows,
+            config.allowList(),
             driver,
             events,
             links::onAddressReplaced);
@@ -623,8 +623,7 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers treat this
    * as a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
-   * threads have ended when this method returns. If a join hook calls it, however, the node stops
-   * in the background.
+   * threads have ended when this method returns.
    */
   public void abort() {
     offLoop(

@@ -122,47 +122,4 @@ final class ClusterSecurityTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("127.0.0.1", "10.0.0.0/8");
   }
-
-  @Test
-  void the_accept_hook_decides_member_by_member() throws Exception {
-    GossipNode strict = start("strict", c -> c.accept(m -> "east".equals(m.tags().get("dc"))));
-    GossipNode east = start("east", c -> c.tag("dc", "east"));
-    GossipNode west = start("west", c -> c.tag("dc", "west"));
-    join(west, east);
-    join(strict, east);
-
-    awaitMembers(east, "east", "strict", "west");
-    awaitMembers(strict, "east", "strict");
-
-    west.setTags(java.util.Map.of("dc", "east")).join();
-    awaitMembers(strict, "east", "strict", "west");
-  }
-
-  @Test
-  void the_merge_hook_rejects_a_join_as_a_whole() throws Exception {
-    GossipNode strict = start("strict", ClusterSecurityTest::withoutBad);
-    GossipNode good = start("good", c -> c);
-    join(good, strict);
-    GossipNode other = start("other", c -> c);
-    GossipNode bad = start("bad", c -> c);
-    join(bad, other);
-    awaitMembers(other, "bad", "other"); // a new peer is not a member until it responds
-
-    assertCannotJoin(other, strict);
-
-    awaitMembers(strict, "good", "strict");
-    awaitMembers(other, "bad", "other");
-  }
-
-  @Test
-  void the_joining_node_also_calls_the_merge_hook() throws Exception {
-    GossipNode bad = start("bad", c -> c);
-    GossipNode strict = start("strict", ClusterSecurityTest::withoutBad);
-
-    assertCannotJoin(strict, bad);
-  }
-
-  private static GossipConfig.Builder withoutBad(GossipConfig.Builder config) {
-    return config.merge(all -> all.stream().noneMatch(m -> m.name().equals("bad")));
-  }
 }

@@ -33,8 +33,6 @@ final class GossipConfigTest {
         GossipConfig.lan("b")
             .key(new byte[16])
             .encryption(Encryption.ACCEPT)
-            .accept(member -> true)
-            .merge(members -> true)
             .allow(List.of("127.0.0.0/8"))
             .label("x")
             .build();

@@ -61,7 +61,7 @@ public abstract class Member {
   public abstract long incarnation();
 
   /**
-   * Returns a builder, for example to test a listener or a join hook.
+   * Returns a builder, for example to test a listener.
    *
    * @throws IllegalArgumentException if the address is not resolved
    */

@@ -6,8 +6,10 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The configuration of an engine. Immutable. */
 @AutoValue
@@ -24,7 +26,7 @@ public abstract class EngineConfig {
         .swim(swim)
         .serf(SerfConfig.of(swim))
         .catalog(ReplicationConfig.DEFAULT)
-        .joinPolicy(JoinPolicy.ALL)
+        .allowList(address -> true)
         .authenticated(false)
         .lastEpoch(0)
         .startTime(Instant.EPOCH);
@@ -48,8 +50,8 @@ public abstract class EngineConfig {
   /** Returns how the service catalog behaves. */
   public abstract ReplicationConfig catalog();
 
-  /** Returns the policy that decides which processes may join. */
-  public abstract JoinPolicy joinPolicy();
+  /** Returns the addresses that members may have. */
+  public abstract Predicate<InetAddress> allowList();
 
   /** Returns whether the driver delivers only messages encrypted with a key of the cluster. */
   public abstract boolean authenticated();
@@ -67,7 +69,7 @@ public abstract class EngineConfig {
 
     public abstract Builder serf(SerfConfig value);
 
-    public abstract Builder joinPolicy(JoinPolicy value);
+    public abstract Builder allowList(Predicate<InetAddress> value);
 
     public abstract Builder authenticated(boolean value);
 

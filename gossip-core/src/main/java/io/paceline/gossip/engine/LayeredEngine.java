@@ -129,7 +129,7 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             out,
             new SwimOutput(),
-            new JoinPolicyAdmission(config.joinPolicy(), config.authenticated()),
+            new AllowListAdmission(config.allowList(), config.authenticated()),
             members);
     serf =
         new SerfProtocol(

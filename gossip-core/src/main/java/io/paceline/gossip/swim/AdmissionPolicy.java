@@ -1,12 +1,10 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message.Alive;
-import io.paceline.gossip.message.PushPullNode;
-import java.util.List;
 
 /**
- * Decides which processes may be members (memberlist: AliveDelegate, MergeDelegate). Called on the
- * engine's thread before a transition changes anything: it must be quick and pure.
+ * Decides which processes may be members. Called on the engine's thread before a transition changes
+ * anything: it must be quick and pure.
  */
 public interface AdmissionPolicy {
   /**
@@ -17,7 +15,4 @@ public interface AdmissionPolicy {
 
   /** Returns whether a claim about another member may change what we know of it. */
   boolean admits(Alive claim);
-
-  /** Returns whether the peer's state may be merged during a join. */
-  boolean admitsMerge(List<PushPullNode> members);
 }

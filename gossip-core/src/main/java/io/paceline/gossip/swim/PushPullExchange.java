@@ -5,7 +5,6 @@ import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
-import io.paceline.gossip.message.Message.ErrorMessage;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
@@ -201,7 +200,8 @@ final class PushPullExchange {
    */
   void onPushPull(long nowNanos, StreamId stream, PushPull state) {
     if (!stream.outgoing()) {
-      onOpened(nowNanos, stream, state);
+      core.out.reply(stream, localState(nowNanos, state.join()));
+      merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
       return;
     }
     streams.close(stream);
@@ -212,37 +212,11 @@ final class PushPullExchange {
     }
     Opened exchange = opened.remove(stream);
     if (exchange != null) {
-      boolean refused = isRefused(exchange.join, state);
-      if (!refused) {
-        boolean quiet =
-            exchange.join && state.nodes().size() > QUIET_JOIN_FACTOR * core.clusterSize();
-        merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
-      }
-      String error = refused ? "refused by this node's merge hook" : "";
-      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
+      boolean quiet =
+          exchange.join && state.nodes().size() > QUIET_JOIN_FACTOR * core.clusterSize();
+      merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
+      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, "");
     }
-  }
-
-  /**
-   * Responds to a push/pull that a peer has opened. memberlist sends its state before the merge
-   * hook runs, and does not report a rejection. Here a rejected peer receives an error and no
-   * state.
-   */
-  private void onOpened(long nowNanos, StreamId stream, PushPull state) {
-    if (isRefused(state.join(), state)) {
-      core.out.reply(stream, new ErrorMessage("join refused by the merge hook"));
-    } else {
-      core.out.reply(stream, localState(nowNanos, state.join()));
-      merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
-    }
-  }
-
-  private boolean isRefused(boolean join, PushPull state) {
-    boolean refused = join && !core.admission.admitsMerge(state.nodes());
-    if (refused) {
-      core.counters.increment(SwimCounter.MERGES_REFUSED);
-    }
-    return refused;
   }
 
   /** Handles a stream that ended before the peer's state arrived. */

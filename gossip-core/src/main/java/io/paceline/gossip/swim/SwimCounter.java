@@ -29,8 +29,7 @@ public enum SwimCounter {
       "Members that were asked for their incarnation. Only forged messages make"
           + " this necessary."),
   CONFLICTS("Rejected claims that a known member has another address."),
-  CLAIMS_REFUSED("Members that the allow-list or the accept hook rejected."),
-  MERGES_REFUSED("Incoming or outgoing joins that the merge hook rejected."),
+  CLAIMS_REFUSED("Members that the allow-list rejected."),
   MEMBERS_REFUSED("New members that were rejected, because the member table was full."),
   UNVERIFIED_MEMBERS_REFUSED(
       "New members that were dropped without a ping, because too many arrived at once."),

@@ -1,7 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message.Alive;
-import io.paceline.gossip.message.PushPullNode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,7 +8,6 @@ import java.util.List;
 final class FakeAdmissionPolicy implements AdmissionPolicy {
   final List<Alive> askedAbout = new ArrayList<>();
   boolean admits = true;
-  boolean admitsMerge = true;
   boolean authenticated = true;
 
   @Override
@@ -21,10 +19,5 @@ final class FakeAdmissionPolicy implements AdmissionPolicy {
   public boolean admits(Alive claim) {
     askedAbout.add(claim);
     return admits;
-  }
-
-  @Override
-  public boolean admitsMerge(List<PushPullNode> members) {
-    return admitsMerge;
   }
 }

@@ -1,0 +1,15 @@
+package io.paceline.gossip.engine;
+
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.swim.AdmissionPolicy;
+import java.net.InetAddress;
+import java.util.function.Predicate;
+
+/** Admits the members whose address is allowed (memberlist: {@code CIDRsAllowed}). */
+record AllowListAdmission(Predicate<InetAddress> allowList, boolean isAuthenticated)
+    implements AdmissionPolicy {
+  @Override
+  public boolean admits(Alive claim) {
+    return allowList.test(claim.address().ip());
+  }
+}
