@@ -24,6 +24,15 @@ module io.paceline.gossip {
   exports io.paceline.gossip.cluster;
 
   // Not API.
+  exports io.paceline.gossip.embedded to
+      io.paceline,
+      io.paceline.http,
+      io.paceline.kubernetes,
+      io.paceline.sidecar,
+      io.paceline.simulator,
+      io.paceline.spring,
+      io.paceline.testkit,
+      io.paceline.wan;
   exports io.paceline.gossip.engine to
       io.paceline.simulator,
       io.paceline.testkit,
@@ -61,8 +70,11 @@ module io.paceline.gossip {
   exports io.paceline.gossip.storage to
       io.paceline.wan;
   exports io.paceline.gossip.swim to
+      io.paceline.http,
+      io.paceline.sidecar,
       io.paceline.simulator,
-      io.paceline.wan;
+      io.paceline.wan,
+      io.paceline.testkit;
   exports io.paceline.gossip.transport to
       io.paceline.http,
       io.paceline.sidecar,

@@ -22,9 +22,9 @@ import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
 import io.paceline.wiring.BackgroundNameStore;
@@ -85,7 +85,7 @@ public final class ConsulIntegration {
                 .or(settings::address)
                 .orElseThrow();
     this.datacenter = settings.datacenter();
-    this.cluster = settings.gossip().flatMap(GossipConfig::label).orElse("");
+    this.cluster = settings.gossip().flatMap(GossipConfig::cluster).orElse("");
     this.inLanPool = settings.gossip().flatMap(GossipConfig::consulLanPool).isPresent();
     this.parts = parts;
 
@@ -149,7 +149,7 @@ public final class ConsulIntegration {
   private CatalogSource merge(ServiceCatalog consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
-            .dataDirectory()
+            .dataDir()
             .map(data -> new StoredNames(data.resolve("consul-services")))
             .<ServiceNameStore>map(file -> parts.add(new BackgroundNameStore(file)))
             .orElse(ServiceNameStore.NONE);

@@ -32,11 +32,12 @@ import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.Customizations;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Resolver;
@@ -103,7 +104,7 @@ public final class Paceline implements AutoCloseable {
   private final String datacenter;
   private final Optional<String> addressWithoutGossip;
   private final Optional<Wan> wan;
-  private final Optional<GossipNode> node;
+  private final Optional<DefaultGossipNode> node;
   private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
   private final Optional<RemoteAgents> agents;
@@ -133,9 +134,11 @@ public final class Paceline implements AutoCloseable {
       mdnsConfig
           .map(MdnsConfig::browsedServices)
           .filter(services -> !services.isEmpty())
-          .ifPresent(services -> node().setIncompleteServices("mdns", services).join());
+          .ifPresent(services -> gossipNode().setIncompleteServices("mdns", services).join());
       consul =
-          settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
+          settings
+              .consul()
+              .map(own -> new ConsulIntegration(own, settings, cluster, gossip(), parts));
       agents = settings.agents().map(this::connect);
       catalog = shownCatalog();
       if (node.isEmpty()) {
@@ -148,7 +151,7 @@ public final class Paceline implements AutoCloseable {
               : Optional.of(startDns(settings.dns().get(), dnsPorts));
     } catch (IOException | RuntimeException | LinkageError e) {
       parts.close();
-      node.ifPresent(GossipNode::abort);
+      node.ifPresent(DefaultGossipNode::abort);
       SharedThreads.awaitAllIfUnused();
       throw e;
     }
@@ -170,20 +173,20 @@ public final class Paceline implements AutoCloseable {
     return new Builder(values);
   }
 
-  private Optional<GossipNode> bindGossip(MemberConfig settings) throws IOException {
+  private Optional<DefaultGossipNode> bindGossip(MemberConfig settings) throws IOException {
     if (settings.gossip().isEmpty()) {
       return Optional.empty();
     }
     GossipConfig config = settings.gossip().get();
     try {
-      return Optional.of(GossipNode.bind(config, wan()));
+      return Optional.of(DefaultGossipNode.bind(config, wan()));
     } catch (ListenException e) {
       if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
         throw e;
       }
       log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
       InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
-      return Optional.of(GossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
+      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
     }
   }
 
@@ -212,8 +215,10 @@ public final class Paceline implements AutoCloseable {
       return CatalogFront.of(consul.flatMap(ConsulIntegration::catalog).orElseThrow());
     }
     CatalogSource source =
-        consul.flatMap(ConsulIntegration::merged).orElseGet(() -> new MemberServiceSource(node()));
-    CatalogFront shown = parts.add(CatalogFront.of(node().catalog()).withSource(source));
+        consul
+            .flatMap(ConsulIntegration::merged)
+            .orElseGet(() -> new MemberServiceSource(gossipNode()));
+    CatalogFront shown = parts.add(CatalogFront.of(gossipNode().catalog()).withSource(source));
     if (consul.filter(ConsulIntegration::isExported).isPresent()) {
       wan().exportFrom(shown); // it waits until everything is loaded
     }
@@ -253,7 +258,7 @@ public final class Paceline implements AutoCloseable {
       }
       consul.ifPresent(ConsulIntegration::register);
       agents.ifPresent(RemoteAgents::register);
-      node.ifPresent(GossipNode::startGossip);
+      node.ifPresent(DefaultGossipNode::startGossip);
     } catch (RuntimeException e) {
       abort();
       throw e;
@@ -265,9 +270,9 @@ public final class Paceline implements AutoCloseable {
         MdnsBridge.start(
             config,
             name(),
-            node().catalog(),
+            gossipNode().catalog(),
             registry(),
-            services -> node().setIncompleteServices("mdns", services)));
+            services -> gossipNode().setIncompleteServices("mdns", services)));
   }
 
   /**
@@ -335,7 +340,8 @@ public final class Paceline implements AutoCloseable {
 
   /** Returns the IP address of this process; see {@link Builder#advertise}. */
   public String address() {
-    return addressWithoutGossip.orElseGet(() -> node().address().getAddress().getHostAddress());
+    return addressWithoutGossip.orElseGet(
+        () -> gossipNode().address().getAddress().getHostAddress());
   }
 
   /** Returns the name of this member's datacenter. */
@@ -343,9 +349,23 @@ public final class Paceline implements AutoCloseable {
     return datacenter;
   }
 
-  /** Returns whether this member gossips, which it does unless it uses only Consul or agents. */
-  public boolean hasGossip() {
-    return node.isPresent();
+  /**
+   * Returns the gossip node, for members, events, queries and keys. It is closed with this object.
+   * It is absent if this process uses only {@linkplain Builder#consul(String...) Consul} or
+   * {@linkplain Builder#agent agents}.
+   */
+  public Optional<GossipNode> gossip() {
+    return node.map(member -> member);
+  }
+
+  /**
+   * Returns the gossip node's implementation, for the agent. It is not API.
+   *
+   * @hidden
+   */
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
+  public DefaultGossipNode gossipNode() {
+    return node.orElseThrow();
   }
 
   /**
@@ -356,22 +376,6 @@ public final class Paceline implements AutoCloseable {
   @SuppressWarnings({"exports", "InvalidBlockTag"})
   public Wan wan() {
     return wan.orElseThrow();
-  }
-
-  /**
-   * Returns the gossip node, for members, events, queries and keys. It is closed with this object.
-   *
-   * @throws IllegalStateException if gossip is off: see {@link Builder#consul(String...)} and
-   *     {@link Builder#agent}
-   */
-  public GossipNode node() {
-    return node.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "gossip is off, because "
-                    + (agents.isPresent()
-                        ? "this process uses agents"
-                        : "only Consul is configured")));
   }
 
   /** Returns the DNS server, if one is configured. */
@@ -402,9 +406,9 @@ public final class Paceline implements AutoCloseable {
       return agents.get().leave();
     }
     return consul.isEmpty()
-        ? node().leave()
+        ? gossipNode().leave()
         : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
-            .thenCompose(out -> node.map(GossipNode::leave).orElse(Futures.DONE));
+            .thenCompose(out -> node.map(DefaultGossipNode::leave).orElse(Futures.DONE));
   }
 
   /**
@@ -418,7 +422,7 @@ public final class Paceline implements AutoCloseable {
         () -> {
           leaveServers();
           closeServers();
-          node.ifPresent(GossipNode::close);
+          node.ifPresent(DefaultGossipNode::close);
           parts.close();
           release();
         });
@@ -434,7 +438,7 @@ public final class Paceline implements AutoCloseable {
         () -> {
           closeServers();
           parts.close();
-          node.ifPresent(GossipNode::abort);
+          node.ifPresent(DefaultGossipNode::abort);
           release();
         });
   }
@@ -447,10 +451,11 @@ public final class Paceline implements AutoCloseable {
     leaveServers();
     closeServers();
     if (!leaveTimeout.isZero()) {
-      node()
+      gossipNode()
           .registry()
           .drainAll()
-          .thenCompose(drained -> SharedThreads.completeAfter(leaveTimeout, node().leave(), null))
+          .thenCompose(
+              drained -> SharedThreads.completeAfter(leaveTimeout, gossipNode().leave(), null))
           .exceptionally(closedAlready -> null)
           .join();
     }
@@ -570,7 +575,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /** Sets the timing of gossip, which must be the same on all members. Default: {@code LAN}. */
-    public Builder profile(GossipTuning.Profile profile) {
+    public Builder profile(GossipProfile profile) {
       return set(Settings.PROFILE, profile);
     }
 
@@ -945,8 +950,11 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Customizes details of gossip that have no method in this builder, such as a timer or a hook.
+     * Customizes the internal settings of gossip, for the agent and the test kit. It is not API.
+     *
+     * @hidden
      */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
     public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
       custom.gossip.add(requireNonNull(change, "change"));
       return this;

@@ -55,7 +55,7 @@ final class EmbeddedAgent implements AutoCloseable {
   }
 
   String seed() {
-    return "127.0.0.1:" + member.node().address().getPort();
+    return "127.0.0.1:" + member.gossip().orElseThrow().address().getPort();
   }
 
   /** Stops as in a crash. */

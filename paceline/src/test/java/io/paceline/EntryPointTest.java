@@ -14,11 +14,11 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.source.SourceListener;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
@@ -53,11 +53,13 @@ class EntryPointTest {
       owner.register("web", 8080);
       for (int i = 0; i < 10; i++) {
         try (Paceline caller =
-            member().join("127.0.0.1:" + owner.node().address().getPort()).start()) {
+            member()
+                .join("127.0.0.1:" + owner.gossip().orElseThrow().address().getPort())
+                .start()) {
           assertThat(caller.catalog().ready()).succeedsWithin(PATIENCE);
           assertThat(caller.service("web").await(Duration.ZERO).uri("http"))
               .hasToString("http://127.0.0.1:8080/");
-          caller.node().leave(); // later callers need not wait for its catalog
+          caller.gossip().orElseThrow().leave(); // later callers need not wait for its catalog
           await().atMost(PATIENCE).until(() -> !isUp(owner, caller.name()));
         }
       }
@@ -77,8 +79,8 @@ class EntryPointTest {
     String key = "A".repeat(32);
     try (Paceline plain = member().start();
         Paceline encrypted = member().key(key).start()) {
-      String plainSeed = "127.0.0.1:" + plain.node().address().getPort();
-      String encryptedSeed = "127.0.0.1:" + encrypted.node().address().getPort();
+      String plainSeed = "127.0.0.1:" + plain.gossip().orElseThrow().address().getPort();
+      String encryptedSeed = "127.0.0.1:" + encrypted.gossip().orElseThrow().address().getPort();
       String cause = "same key(?!.*bootstrap)";
       assertTimeoutSays(member().join(plainSeed).key(key), cause);
       assertTimeoutSays(member().join(encryptedSeed), cause);
@@ -141,7 +143,9 @@ class EntryPointTest {
   void one_text_may_list_several_seeds() throws Exception {
     try (Paceline owner = member().start();
         Paceline caller =
-            member().join("127.0.0.1:1, 127.0.0.1:" + owner.node().address().getPort()).start()) {
+            member()
+                .join("127.0.0.1:1, 127.0.0.1:" + owner.gossip().orElseThrow().address().getPort())
+                .start()) {
       await().atMost(PATIENCE).until(() -> isUp(caller, owner.name()));
     }
   }
@@ -151,7 +155,7 @@ class EntryPointTest {
     try (Paceline peer = member().start()) {
       Paceline leaving =
           member()
-              .join("127.0.0.1:" + peer.node().address().getPort())
+              .join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort())
               .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
               .start();
       String name = leaving.name();
@@ -162,7 +166,9 @@ class EntryPointTest {
 
       assertThat(Thread.interrupted()).isTrue();
       await().atMost(PATIENCE).until(() -> !isUp(peer, name));
-      assertThat(peer.node().members()).extracting(Member::status).contains(MemberStatus.LEFT);
+      assertThat(peer.gossip().orElseThrow().members())
+          .extracting(Member::status)
+          .contains(MemberStatus.LEFT);
     }
   }
 
@@ -210,7 +216,7 @@ class EntryPointTest {
     try (Paceline billing = member().start();
         Paceline orders =
             member()
-                .join("127.0.0.1:" + billing.node().address().getPort())
+                .join("127.0.0.1:" + billing.gossip().orElseThrow().address().getPort())
                 .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
                 .start()) {
       billing.register("billing", 80);
@@ -224,7 +230,8 @@ class EntryPointTest {
           .atMost(PATIENCE)
           .until(
               () ->
-                  billing.node().member(orders.name()).orElseThrow().status() == MemberStatus.LEFT);
+                  billing.gossip().orElseThrow().member(orders.name()).orElseThrow().status()
+                      == MemberStatus.LEFT);
     }
   }
 
@@ -234,7 +241,7 @@ class EntryPointTest {
       Paceline closing =
           Paceline.builder()
               .bind("127.0.0.1:0")
-              .join("127.0.0.1:" + caller.node().address().getPort())
+              .join("127.0.0.1:" + caller.gossip().orElseThrow().address().getPort())
               .consul("127.0.0.1:1")
               .consulRegister(false)
               .start();
@@ -280,9 +287,10 @@ class EntryPointTest {
   void only_the_default_port_gives_way_to_a_free_one() throws IOException {
     try (Paceline first = Paceline.builder().prepare();
         Paceline second = Paceline.builder().prepare()) {
-      assertThat(second.node().address()).isNotEqualTo(first.node().address());
+      assertThat(second.gossip().orElseThrow().address())
+          .isNotEqualTo(first.gossip().orElseThrow().address());
       assertThat(second.name()).isNotEqualTo(first.name());
-      int taken = first.node().address().getPort();
+      int taken = first.gossip().orElseThrow().address().getPort();
       assertThatThrownBy(Paceline.builder().bind("127.0.0.1:" + taken)::prepare)
           .isInstanceOf(BindException.class);
       assertThatThrownBy(Paceline.builder().gossip(own -> own.bind("127.0.0.1", taken))::prepare)
@@ -307,7 +315,7 @@ class EntryPointTest {
         .isThrownBy(consulAlone().dataDir(directory)::start)
         .withMessageContaining("needs gossip");
     try (Paceline paceline = consulAlone().prepare()) {
-      assertThatIllegalStateException().isThrownBy(paceline::node);
+      assertThat(paceline.gossip()).isEmpty();
     }
   }
 
@@ -351,11 +359,11 @@ class EntryPointTest {
           Stream.<Consumer<Runnable>>of(
                   call -> paceline.catalog().watch("web", event -> call.run()),
                   call -> paceline.catalog().watchAll(snapshot -> call.run()),
-                  call -> paceline.node().listen(event -> call.run()),
-                  call -> paceline.node().handleQuery("q", query -> call.run()))
+                  call -> paceline.gossip().orElseThrow().listen(event -> call.run()),
+                  call -> paceline.gossip().orElseThrow().handleQuery("q", query -> call.run()))
               .map(subscribe -> loaderOfListener(own, subscribe))
               .toList();
-      paceline.node().query(QueryRequest.builder("q").build());
+      paceline.gossip().orElseThrow().query(QueryRequest.builder("q").build());
       assertThat(seen)
           .allSatisfy(one -> assertThat(one).succeedsWithin(PATIENCE).isEqualTo(Optional.of(own)));
     }
@@ -378,7 +386,7 @@ class EntryPointTest {
   private static Paceline.Builder member() {
     return Paceline.builder()
         .bind("127.0.0.1:0")
-        .gossip(gossip -> gossip.tuning(GossipTuning.local().build()).leaveTimeout(Duration.ZERO));
+        .gossip(gossip -> gossip.profile(GossipProfile.LOCAL).leaveTimeout(Duration.ZERO));
   }
 
   private static Paceline.Builder consulAlone() {

@@ -12,8 +12,8 @@ import io.paceline.catalog.source.SourceListener;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
@@ -43,12 +43,13 @@ class PacelineTest {
   @Test
   void dns_answers_with_the_service_of_a_peer_until_that_closes() throws Exception {
     try (Paceline a = member(gossip("a").tag("dc", "east")).start()) {
-      try (Paceline b = member(gossip("b").tag("dc", "east").seeds(address(a))).start()) {
+      try (Paceline b = member(gossip("b").tag("dc", "east").join(address(a))).start()) {
         b.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
         eventually(() -> srv(a, "web").equals(List.of("b.node.east.consul.:8080")));
         assertThat(a.catalog().lookup("consul").entries()).as("the members").hasSize(2);
       }
-      eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.LEFT);
+      eventually(
+          () -> a.gossip().orElseThrow().member("b").orElseThrow().status() == MemberStatus.LEFT);
       eventually(() -> srv(a, "web").isEmpty());
     }
   }
@@ -57,14 +58,14 @@ class PacelineTest {
   void no_member_denies_a_type_that_is_browsed_on_a_link_that_is_down() throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
       try (Paceline b =
-          member(gossip("b").seeds(address(a)))
+          member(gossip("b").join(address(a)))
               .mdns("192.0.2.77")
               .mdnsBrowse("_ipp._tcp")
               .prepare()) {
         assertThat(b.catalog().lookup("ipp").freshness().reason())
             .contains("b cannot read the source");
         b.activate();
-        b.node().setTags(Map.of("role", "browser")).join();
+        b.gossip().orElseThrow().setTags(Map.of("role", "browser")).join();
         eventually(
             () ->
                 a.catalog()
@@ -82,12 +83,12 @@ class PacelineTest {
   @Test
   void a_service_is_incomplete_until_its_member_says_otherwise() throws Exception {
     try (Paceline a = member(gossip("a").tag("role", "x")).start()) {
-      a.node().setIncompleteServices("one", Set.of("ipp", "smb")).join();
-      a.node().setIncompleteServices("one", Set.of("smb")).join();
-      a.node().setIncompleteServices("another", Set.of()).join();
+      a.gossipNode().setIncompleteServices("one", Set.of("ipp", "smb")).join();
+      a.gossipNode().setIncompleteServices("one", Set.of("smb")).join();
+      a.gossipNode().setIncompleteServices("another", Set.of()).join();
       assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
       assertThat(a.catalog().lookup("smb").isUnknown()).isTrue();
-      assertThat(a.node().localMember().tags()).containsEntry("role", "x");
+      assertThat(a.gossip().orElseThrow().localMember().tags()).containsEntry("role", "x");
     }
   }
 
@@ -112,26 +113,27 @@ class PacelineTest {
   @Test
   void peers_see_a_shutdown_as_a_failure() throws Exception {
     try (Paceline a = member(gossip("a")).start();
-        Paceline b = member(gossip("b").seeds(address(a))).start()) {
-      eventually(() -> a.node().member("b").isPresent());
+        Paceline b = member(gossip("b").join(address(a))).start()) {
+      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
       b.abort();
-      eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.FAILED);
+      eventually(
+          () -> a.gossip().orElseThrow().member("b").orElseThrow().status() == MemberStatus.FAILED);
     }
   }
 
   @Test
   void prepared_member_answers_dns_but_neither_joins_nor_registers() throws Exception {
     try (Paceline a = member(gossip("a")).start();
-        Paceline b = member(gossip("b").seeds(address(a))).consul(UNREACHABLE_CONSUL).prepare()) {
+        Paceline b = member(gossip("b").join(address(a))).consul(UNREACHABLE_CONSUL).prepare()) {
       ConsulIntegration consul = b.consul().orElseThrow();
       assertThat(srv(b, "web")).isEmpty();
-      assertThat(a.node().member("b")).isEmpty();
+      assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
       assertThat(consul.registration()).isEmpty();
 
       b.activate();
       assertThat(consul.registration()).isPresent();
-      eventually(() -> a.node().member("b").isPresent());
-      assertThat(a.node().member("b").orElseThrow().tags())
+      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
+      assertThat(a.gossip().orElseThrow().member("b").orElseThrow().tags())
           .containsEntry("dc", "dc1")
           .containsEntry(ClusterMember.ACCESS_TAG, "dc1");
       assertThatIllegalStateException().isThrownBy(b::activate);
@@ -142,14 +144,14 @@ class PacelineTest {
   @Test
   void failed_start_releases_the_ports_and_is_not_seen_by_peers() throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
-      GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).seeds(address(a));
+      GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).join(address(a));
       int taken = a.dns().orElseThrow().address().getPort();
       assertThatThrownBy(member(b).consul(UNREACHABLE_CONSUL).dns(taken)::start)
           .isInstanceOf(BindException.class);
-      assertThat(a.node().member("b")).isEmpty();
+      assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
 
       try (Paceline again = member(b).start()) {
-        eventually(() -> again.node().member("a").isPresent());
+        eventually(() -> again.gossip().orElseThrow().member("a").isPresent());
       }
     }
   }
@@ -164,7 +166,7 @@ class PacelineTest {
   @Test
   void a_drain_waits_for_the_listeners_of_a_peers_catalog() throws IOException {
     try (Paceline a = member(gossip("a").leaveTimeout(Duration.ZERO)).start();
-        Paceline b = member(gossip("b").leaveTimeout(Duration.ZERO).seeds(address(a))).start()) {
+        Paceline b = member(gossip("b").leaveTimeout(Duration.ZERO).join(address(a))).start()) {
       a.register("web", 8080);
       eventually(() -> !b.catalog().lookup("web").isEmpty());
       CompletableFuture<ServiceView> awaited = new CompletableFuture<>();
@@ -233,10 +235,10 @@ class PacelineTest {
   void survivor_marks_the_services_of_a_failed_peer_critical_in_consul() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev();
         Paceline a = member(gossip("a")).consul(consul.http()).start();
-        Paceline b = member(gossip("b").seeds(address(a))).consul(consul.http()).start()) {
+        Paceline b = member(gossip("b").join(address(a))).consul(consul.http()).start()) {
       b.register("web", 8080);
       eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-b"));
-      eventually(() -> a.node().member("b").isPresent());
+      eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
 
       b.abort();
       DeadPeerReaper reaper = a.consul().orElseThrow().reaper().orElseThrow();
@@ -254,7 +256,7 @@ class PacelineTest {
   }
 
   private static String address(Paceline member) {
-    return "127.0.0.1:" + member.node().address().getPort();
+    return "127.0.0.1:" + member.gossip().orElseThrow().address().getPort();
   }
 
   /** The targets and ports in the member's DNS response. */

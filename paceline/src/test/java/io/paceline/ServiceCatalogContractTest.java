@@ -160,7 +160,7 @@ final class ServiceCatalogContractTest {
     Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
         throws IOException {
       Paceline far = start(gossip().dc("far").wanBind("127.0.0.1:0").wanExport("*"));
-      String address = "127.0.0.1:" + far.node().localMember().tags().get("pl_wan");
+      String address = "127.0.0.1:" + far.gossip().orElseThrow().localMember().tags().get("pl_wan");
       Paceline near = start(reader.wanBind("127.0.0.1:0").wanJoin(address));
       ServiceCatalog linked = near.catalog();
       eventually(
@@ -391,7 +391,7 @@ final class ServiceCatalogContractTest {
     @Override
     Setup start() throws IOException {
       Paceline paceline = start(gossip());
-      return new Setup(paceline.node().catalog(), new Member(paceline));
+      return new Setup(paceline.gossip().orElseThrow().catalog(), new Member(paceline));
     }
   }
 

@@ -71,7 +71,8 @@ class ServiceRegistrationTest {
   void a_peer_has_stopped_choosing_the_instance_when_close_returns() throws Exception {
     ServiceRegistration first = paceline.register("web", 9010);
     paceline.register("web", 9011);
-    Paceline peer = member().join("127.0.0.1:" + paceline.node().address().getPort()).start();
+    Paceline peer =
+        member().join("127.0.0.1:" + paceline.gossip().orElseThrow().address().getPort()).start();
     try {
       assertThat(peer.catalog().ready()).succeedsWithin(TIMEOUT);
       assertThat(ports(peer)).containsExactly(9010, 9011);

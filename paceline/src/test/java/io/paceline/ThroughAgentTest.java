@@ -2,7 +2,6 @@ package io.paceline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -116,7 +115,7 @@ final class ThroughAgentTest {
     parts.add(catalog.watchAll(seen::set));
     Callable<CatalogSnapshot> latest = seen::get;
 
-    agent.member.node().setIncompleteServices("test", Set.of("orders", "printer")).join();
+    agent.member.gossipNode().setIncompleteServices("test", Set.of("orders", "printer")).join();
     CatalogSnapshot doubting =
         await()
             .atMost(TIMEOUT)
@@ -135,7 +134,7 @@ final class ThroughAgentTest {
     assertThat(doubting.toString())
         .endsWith("freshness=current, nodes=1, services=[billing=1, consul=1, orders=1]}");
 
-    agent.member.node().setIncompleteServices("test", Set.of()).join();
+    agent.member.gossipNode().setIncompleteServices("test", Set.of()).join();
     await()
         .atMost(TIMEOUT)
         .until(
@@ -197,7 +196,7 @@ final class ThroughAgentTest {
   void an_instance_leaves_a_stopping_agent_only_when_another_one_has_it() throws IOException {
     EmbeddedAgent one = agent();
     EmbeddedAgent two = agent(one.seed());
-    eventually(() -> one.member.node().members().size() == 2);
+    eventually(() -> one.member.gossipNode().members().size() == 2);
     application("read,register:orders", one, two).register("orders", 8080);
     eventually(() -> holdsAny(one) != holdsAny(two));
     EmbeddedAgent stopping = holdsAny(one) ? one : two;
@@ -255,7 +254,7 @@ final class ThroughAgentTest {
                 .reason()
                 .equals("the agent denies the read"));
     assertThat(application.catalog().lookup("orders").isUnknown()).isTrue();
-    assertThatIllegalStateException().isThrownBy(application::node).withMessageContaining("agents");
+    assertThat(application.gossip()).isEmpty();
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.GossipProfile;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -104,7 +104,8 @@ class UnloadingTest {
       Set<Thread> before = Thread.getAllStackTraces().keySet();
       Path data = Path.of(System.getProperty("data"));
       try (Paceline a = member().dataDir(data).dns(0).start();
-          Paceline b = member().join("localhost:" + a.node().address().getPort()).start();
+          Paceline b =
+              member().join("localhost:" + a.gossip().orElseThrow().address().getPort()).start();
           Paceline c = Paceline.builder().consul("127.0.0.1:1").consulRegister(false).start()) {
         int port = a.dns().orElseThrow().address().getPort();
         a.register(
@@ -121,7 +122,7 @@ class UnloadingTest {
     private static Paceline.Builder member() {
       return Paceline.builder()
           .bind("127.0.0.1:0")
-          .gossip(gossip -> gossip.tuning(GossipTuning.local().build()));
+          .gossip(gossip -> gossip.profile(GossipProfile.LOCAL));
     }
   }
 }

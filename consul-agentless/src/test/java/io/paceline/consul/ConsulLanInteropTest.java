@@ -10,12 +10,13 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class ConsulLanInteropTest {
   }
 
   private GossipNode joined(GossipConfig.Builder config) throws Exception {
-    GossipNode node = GossipNode.start(config.build());
+    GossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     assertThat(node.join(List.of(consul.lan())).get(30, TimeUnit.SECONDS)).isEqualTo(1);
     return node;
@@ -118,7 +119,7 @@ final class ConsulLanInteropTest {
 
   @Test
   void servers_take_over_the_node_that_a_member_has_created_before_them() throws Exception {
-    GossipNode node = GossipNode.start(config("lan-early").build());
+    GossipNode node = DefaultGossipNode.start(config("lan-early").build());
     nodes.add(node);
     RegistrationConfig early =
         RegistrationConfig.builder("lan-early", "127.0.0.1")
@@ -189,7 +190,7 @@ final class ConsulLanInteropTest {
     for (String step : List.of("-install=" + key, "-use=" + key, "-remove=" + old)) {
       assertThat(consul.run("keyring", step)).doesNotContainIgnoringCase("error");
     }
-    assertThat(node.keyring().list().get(30, TimeUnit.SECONDS).keyCounts())
+    assertThat(node.listKeys().get(30, TimeUnit.SECONDS).keyCounts())
         .containsOnly(Map.entry(key, 2));
     await()
         .untilAsserted(() -> assertThat(consul.run("members")).containsPattern("lan-4 .* alive "));
@@ -218,7 +219,7 @@ final class ConsulLanInteropTest {
   @Test
   void node_of_another_datacenter_is_left_out() throws Exception {
     GossipNode node =
-        GossipNode.start(config("lan-6").consulLanPool("dc2").seeds(consul.lan()).build());
+        DefaultGossipNode.start(config("lan-6").consulLanPool("dc2").join(consul.lan()).build());
     nodes.add(node);
     eventually(() -> consul.log().contains("lan-6"));
     assertThat(consul.run("members")).doesNotContain("lan-6");

@@ -26,8 +26,9 @@ import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.read.ServiceNameStore;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
@@ -72,7 +73,7 @@ final class MergedSourceTest {
   void start() throws Exception {
     server = new ScriptedCatalog();
     servers = ConsulServers.of(ConsulConfig.of(server.address()));
-    node = GossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
+    node = DefaultGossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
     for (String service : List.of("db", "web", "only-gossip")) {
       node.registry().register(ServiceInstance.builder(service).port(666).build()).get();
     }
@@ -469,11 +470,11 @@ final class MergedSourceTest {
   private GossipNode join(String name, Map<String, String> tags) throws IOException {
     String seed = "127.0.0.1:" + node.address().getPort();
     GossipNode peer =
-        GossipNode.start(
+        DefaultGossipNode.start(
             GossipConfig.local(name)
                 .bind("127.0.0.1", 0)
                 .tags(tags)
-                .seeds(seed)
+                .join(seed)
                 .leaveTimeout(Duration.ZERO)
                 .build());
     await().until(() -> node.member(name).isPresent());

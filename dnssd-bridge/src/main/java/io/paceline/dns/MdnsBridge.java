@@ -44,7 +44,8 @@ public final class MdnsBridge implements AutoCloseable {
    *
    * @param incomplete receives the browsed services whose imports may be incomplete, initially and
    *     after each change. It must not block. Pass them to {@code
-   *     GossipNode.setIncompleteServices}, so that no member reports such a service as absent
+   *     DefaultGossipNode.setIncompleteServices}, so that no member reports such a service as
+   *     absent
    */
   public static MdnsBridge start(
       MdnsConfig config,

@@ -7,8 +7,9 @@ import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class GossipCatalogDnsTest {
 
   private static GossipNode start(String name) throws Exception {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return GossipNode.start(
+    return DefaultGossipNode.start(
         GossipConfig.local(name).leaveTimeout(Duration.ZERO).bind(bind).build());
   }
 

@@ -1,8 +1,8 @@
 package io.paceline.examples;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.httpclient.DiscoveryHttpClient;
 import io.paceline.okhttp.DiscoveryInterceptor;
 import java.io.IOException;
@@ -32,7 +32,7 @@ public final class HttpFailoverExample {
   @SuppressWarnings("try") // the second server is never referenced
   public static void main(String[] args) throws Exception {
     try (GossipNode node =
-        GossipNode.start(GossipConfig.local("client").bind("127.0.0.1", 0).build())) {
+        GossipNode.builder("client").profile(GossipProfile.LOCAL).bind("127.0.0.1", 0).start()) {
       String seed = "127.0.0.1:" + node.address().getPort();
       try (HttpServerProcess first = HttpServerProcess.start("orders-1", seed);
           HttpServerProcess second = HttpServerProcess.start("orders-2", seed)) {

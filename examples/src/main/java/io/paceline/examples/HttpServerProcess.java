@@ -2,8 +2,8 @@ package io.paceline.examples;
 
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.GossipProfile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,7 +35,11 @@ final class HttpServerProcess implements AutoCloseable {
         });
     server.start();
     GossipNode node =
-        GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(args[1]).build());
+        GossipNode.builder(name)
+            .profile(GossipProfile.LOCAL)
+            .bind("127.0.0.1", 0)
+            .join(args[1])
+            .start();
     int port = server.getAddress().getPort();
     node.registry().register(ServiceInstance.builder("orders").port(port).build()).join();
     System.out.println(name + " is up");

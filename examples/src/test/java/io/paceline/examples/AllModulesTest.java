@@ -48,7 +48,10 @@ class AllModulesTest {
       application.process().destroy();
       application.awaitExit(TERMINATED);
       assertThat(consul.get("/v1/health/service/web")).isEqualToIgnoringWhitespace("[]");
-      eventually(() -> peer.node().member("shop").orElseThrow().status() == MemberStatus.LEFT);
+      eventually(
+          () ->
+              peer.gossip().orElseThrow().member("shop").orElseThrow().status()
+                  == MemberStatus.LEFT);
     }
   }
 
@@ -74,7 +77,7 @@ class AllModulesTest {
         "PACELINE_BIND",
         "127.0.0.1:0",
         "PACELINE_JOIN",
-        "127.0.0.1:" + peer.node().address().getPort(),
+        "127.0.0.1:" + peer.gossip().orElseThrow().address().getPort(),
         "PACELINE_DNS",
         "127.0.0.1:" + Ports.free(),
         "PACELINE_CONSUL",

@@ -30,7 +30,7 @@ class ReadmeIT {
         Shell shell = new Shell(directory, Map.of())) {
       String join =
           ".bind(\"127.0.0.1:0\").join(\"localhost:%s\")"
-              .formatted(seed.node().address().getPort());
+              .formatted(seed.gossip().orElseThrow().address().getPort());
       Path source = directory.resolve("QuickStart.java");
       Files.writeString(source, page.take("java").replace(".join(\"localhost\")", join));
 

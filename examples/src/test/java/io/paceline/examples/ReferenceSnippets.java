@@ -44,7 +44,6 @@ final class ReferenceSnippets {
             .key(key)
             .dataDir(directory)
             .tag("role", "orders")
-            .gossip(gossip -> gossip.leaveTimeout(Duration.ofSeconds(10)))
             .start();
     // endregion
     return paceline;
@@ -131,9 +130,9 @@ final class ReferenceSnippets {
   static void rotate(GossipNode node) {
     byte[] newKey = new byte[32];
     new SecureRandom().nextBytes(newKey);
-    KeyringReport report = node.keyring().install(newKey).join();
+    KeyringReport report = node.installKey(newKey).join();
     if (report.isComplete()) { // each member has the key: now all can encrypt with it
-      report = node.keyring().use(newKey).join();
+      report = node.useKey(newKey).join();
     }
     System.out.println("key rotated: " + report.isComplete());
   }

@@ -1,7 +1,4 @@
-/**
- * A member of a gossip cluster in this process: configure it with {@code GossipConfig} and start a
- * {@code GossipNode}.
- */
+/** A member of a gossip cluster in this process. Start with {@code GossipNode.builder}. */
 @NullMarked
 package io.paceline.gossip;
 

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
@@ -44,7 +46,7 @@ final class CatalogRestartsTest {
   }
 
   private static GossipNode start(int index, int port) throws IOException {
-    return GossipNode.start(GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
+    return DefaultGossipNode.start(GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
   }
 
   /** The first attempt may fail: the seed is retried until it responds. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -30,7 +32,7 @@ final class ClusterSecurityTest {
   private GossipNode start(String name, String ip, UnaryOperator<GossipConfig.Builder> configure)
       throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 0);
-    GossipNode node = GossipNode.start(configure.apply(config).build());
+    GossipNode node = DefaultGossipNode.start(configure.apply(config).build());
     nodes.add(node);
     return node;
   }
@@ -74,9 +76,9 @@ final class ClusterSecurityTest {
   void clusters_of_different_names_never_merge(String mine, String other, boolean encrypted)
       throws Exception {
     UnaryOperator<GossipConfig.Builder> keyed = c -> encrypted ? c.key(KEY) : c;
-    GossipNode a = start("a", c -> keyed.apply(c).label(mine));
-    GossipNode b = start("b", c -> keyed.apply(c).label(mine));
-    GossipNode stranger = start("stranger", c -> keyed.apply(c).label(other));
+    GossipNode a = start("a", c -> keyed.apply(c).cluster(mine));
+    GossipNode b = start("b", c -> keyed.apply(c).cluster(mine));
+    GossipNode stranger = start("stranger", c -> keyed.apply(c).cluster(other));
     join(b, a);
 
     assertCannotJoin(stranger, a);

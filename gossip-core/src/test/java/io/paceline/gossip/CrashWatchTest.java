@@ -9,7 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,12 +29,12 @@ class CrashWatchTest {
   @Test
   @Extended // waits for a real timeout
   void a_watch_outlasts_the_stream_timeout_and_its_end_hides_the_instances() throws IOException {
-    GossipNode a = nodes.start(config("a"));
-    GossipNode b = nodes.start(config("b"), a);
+    DefaultGossipNode a = nodes.start(config("a"));
+    DefaultGossipNode b = nodes.start(config("b"), a);
     b.registry().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");
     awaitWatches(a, 1);
-    Duration streamTimeout = config("a").build().tuning().streamTimeout();
+    Duration streamTimeout = config("a").build().swim().pushPull().streamTimeout();
     await()
         .during(streamTimeout.plusMillis(200))
         .atMost(PATIENCE)
@@ -49,8 +50,8 @@ class CrashWatchTest {
 
   @Test
   void an_agent_watches_but_is_not_watched() throws IOException {
-    GossipNode a = nodes.start(config("a"));
-    GossipNode agent = nodes.start(config("agent").agent(true), a);
+    DefaultGossipNode a = nodes.start(config("a"));
+    DefaultGossipNode agent = nodes.start(config("agent").agent(true), a);
     awaitWatches(agent, 1);
     LoopbackNodes.awaitStatus(a, agent, MemberStatus.ALIVE);
     assertThat(a.member("agent").orElseThrow().tags()).containsKey("pl_agent");

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -27,7 +29,7 @@ final class GossipMetersTest {
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
+    GossipNode node = DefaultGossipNode.start(config.bind("127.0.0.1", 0).build());
     nodes.add(node);
     return node;
   }

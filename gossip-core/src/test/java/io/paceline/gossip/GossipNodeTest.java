@@ -14,6 +14,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
@@ -53,7 +54,7 @@ final class GossipNodeTest {
     GossipNode first = nodes.start(config("first"));
     GossipConfig.Builder seedConfig = config("seed").bind(first.address());
     first.abort();
-    GossipNode early = nodes.start(config("early").seeds(seedOf(first)));
+    GossipNode early = nodes.start(config("early").join(seedOf(first)));
 
     GossipNode seed = nodes.start(seedConfig);
 
@@ -67,10 +68,10 @@ final class GossipNodeTest {
     GossipNode gone = nodes.start(config("gone"));
     gone.abort();
 
-    GossipNode first = nodes.start(config("first").bind(free.address()).seeds(seedOf(free)));
+    GossipNode first = nodes.start(config("first").bind(free.address()).join(seedOf(free)));
     assertThat(first.catalog().ready()).succeedsWithin(PATIENCE);
     assertThat(first.join(List.of(seedOf(first))).join()).isZero();
-    assertThat(nodes.start(config("other").seeds(seedOf(gone))).catalog().ready()).isNotDone();
+    assertThat(nodes.start(config("other").join(seedOf(gone))).catalog().ready()).isNotDone();
     assertThat(nodes.start(config("without")).catalog().ready()).isDone();
   }
 
@@ -78,7 +79,7 @@ final class GossipNodeTest {
   void waiting_for_the_first_catalog_fails_when_the_node_closes() throws Exception {
     GossipNode gone = nodes.start(config("gone"));
     gone.abort();
-    GossipNode node = nodes.start(config("node").seeds(seedOf(gone)));
+    GossipNode node = nodes.start(config("node").join(seedOf(gone)));
     var before = node.catalog().ready();
     node.abort();
     for (var ready : List.of(before, node.catalog().ready())) {

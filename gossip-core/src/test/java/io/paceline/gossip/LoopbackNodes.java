@@ -7,6 +7,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,15 +24,15 @@ public final class LoopbackNodes {
     return GossipConfig.local(name).bind("127.0.0.1", 0);
   }
 
-  public GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.build());
+  public DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
+    DefaultGossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
 
   /** Starts a node and joins it to another node's cluster. */
-  public GossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
-    GossipNode node = start(config);
+  public DefaultGossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
+    DefaultGossipNode node = start(config);
     assertThat(node.join(List.of(seedOf(seed))).join()).isEqualTo(1);
     return node;
   }

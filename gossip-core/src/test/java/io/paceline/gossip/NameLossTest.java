@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;
@@ -40,10 +42,10 @@ class NameLossTest {
   @Promise("G9")
   void a_node_that_lost_its_name_notifies_listeners_and_rejects_registrations() throws IOException {
     int[] ports = IntStream.generate(Ports::free).limit(2).sorted().toArray();
-    try (GossipNode first = GossipNode.start(twin(ports[0]).build())) {
+    try (GossipNode first = DefaultGossipNode.start(twin(ports[0]).build())) {
       InetSocketAddress winner = first.address();
       try (GossipNode second =
-          GossipNode.start(twin(ports[1]).seeds(PeerAddress.of(winner).toString()).build())) {
+          DefaultGossipNode.start(twin(ports[1]).join(PeerAddress.of(winner).toString()).build())) {
         Losses losses = new Losses(new ConcurrentLinkedQueue<>());
         second.listen(losses, Runnable::run);
         await().until(() -> !losses.winners().isEmpty());

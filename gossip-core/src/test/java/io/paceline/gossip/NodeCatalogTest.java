@@ -12,6 +12,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -47,8 +49,8 @@ final class NodeCatalogTest {
   private GossipNode start(String name, Optional<Path> dataDirectory) throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind("127.0.0.1", 0);
     // Only an agent stores its registrations.
-    dataDirectory.ifPresent(directory -> config.dataDirectory(directory).agent(true));
-    GossipNode node = GossipNode.start(config.build());
+    dataDirectory.ifPresent(directory -> config.dataDir(directory).agent(true));
+    GossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
@@ -177,7 +179,7 @@ final class NodeCatalogTest {
     GossipNode owner = start("owner", Optional.empty());
     owner.registry().register(web()).join();
     owner.registry().register(web().toBuilder().id("web-2").build()).join();
-    ServiceChooser chooser = owner.chooser("web").build();
+    ServiceChooser chooser = ServiceChooser.builder(owner.catalog(), "web").build();
     assertThat(chooser.selection().entries().size()).isEqualTo(2);
     owner.registry().drain("web", Duration.ofMinutes(1)).join();
     assertThat(owner.catalog().lookup("web").entries()).hasSize(2);
@@ -234,7 +236,8 @@ final class NodeCatalogTest {
     ServiceCatalog catalog;
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();
-      nodes.add(GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build()));
+      nodes.add(
+          DefaultGossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).join(seed).build()));
       catalog = nodes.get(0).catalog();
       await().until(() -> !catalog.load("web").isDone());
       assertThat(catalog.load("web")).succeedsWithin(PATIENCE);
@@ -248,7 +251,7 @@ final class NodeCatalogTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();
       GossipNode node =
-          GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build());
+          DefaultGossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).join(seed).build());
       nodes.add(node);
       node.registry().register(web()).join();
       assertThat(node.catalog().load("web")).isDone();

@@ -9,6 +9,8 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Query;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,13 +41,13 @@ final class NodeContractTest {
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.build());
+    GossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
 
   private GossipNode peerOf(GossipNode node) throws IOException {
-    GossipNode peer = start(config("peer").seeds("127.0.0.1:" + node.address().getPort()));
+    GossipNode peer = start(config("peer").join("127.0.0.1:" + node.address().getPort()));
     await().until(() -> node.members().size() == 2 && peer.members().size() == 2);
     return peer;
   }
@@ -93,11 +95,11 @@ final class NodeContractTest {
 
   @Test
   void close_before_start_gossip_keeps_the_stored_peers(@TempDir Path directory) throws Exception {
-    GossipNode a = start(config("a").dataDirectory(directory));
+    GossipNode a = start(config("a").dataDir(directory));
     peerOf(a);
     a.abort();
 
-    GossipNode.bind(config("a").dataDirectory(directory).build()).close();
+    DefaultGossipNode.bind(config("a").dataDir(directory).build()).close();
 
     assertThat(directory.resolve("peers")).content().contains("peer");
   }
@@ -169,11 +171,11 @@ final class NodeContractTest {
     assertRejected(() -> query.respond(new byte[1024]), "1024");
     assertRejected(() -> a.query(QueryRequest.builder("_serf_ping").build()), "reserved");
     assertRejected(() -> a.handleQuery("_serf_ping", received::complete), "reserved");
-    assertRejected(() -> a.keyring().install(new byte[3]), "has 3");
+    assertRejected(() -> a.installKey(new byte[3]), "has 3");
     assertRejected(() -> request.filterTag("role", "("), "RE2");
     assertRejected(() -> request.timeout(Duration.ofHours(2)).build(), "2 h");
     assertRejected(() -> config("a").leaveTimeout(Duration.ofSeconds(-1)).build(), "negative");
-    assertRejected(() -> GossipTuning.lan().gossipNodes(0).build(), "at least 1");
+    assertRejected(() -> config("a").reconnectTimeout(Duration.ZERO).build(), "positive");
   }
 
   private static void assertRejected(Runnable call, String words) {

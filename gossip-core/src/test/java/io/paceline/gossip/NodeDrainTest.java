@@ -9,6 +9,8 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ final class NodeDrainTest {
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.build());
+    GossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
@@ -96,7 +98,7 @@ final class NodeDrainTest {
 
   @Test
   void a_node_that_has_not_found_its_cluster_reports_that() throws IOException {
-    GossipNode owner = start(config("owner").seeds("127.0.0.1:1"));
+    GossipNode owner = start(config("owner").join("127.0.0.1:1"));
     owner.registry().register(WEB).join();
 
     assertThat(owner.registry().drainAll().join().missing())
@@ -127,13 +129,13 @@ final class NodeDrainTest {
   @Test
   void the_drain_of_all_services_covers_later_ones_and_ends_with_the_process(@TempDir Path data)
       throws IOException {
-    GossipNode first = start(config("owner").agent(true).dataDirectory(data));
+    GossipNode first = start(config("owner").agent(true).dataDir(data));
     first.registry().drainAll().join();
     first.registry().register(WEB).join();
     assertThat(drains(first.catalog().snapshot())).isTrue();
     first.close();
 
-    GossipNode second = start(config("owner").agent(true).dataDirectory(data));
+    GossipNode second = start(config("owner").agent(true).dataDir(data));
 
     assertThat(second.catalog().lookup("web").entries()).hasSize(1);
     assertThat(drains(second.catalog().snapshot())).isFalse();

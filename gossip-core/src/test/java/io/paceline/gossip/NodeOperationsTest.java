@@ -14,7 +14,9 @@ import io.paceline.gossip.cluster.QueryProgress.Acknowledged;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.swim.SuspicionEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,21 +42,20 @@ final class NodeOperationsTest {
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OTHER_KEY = "sixteen bytes no".getBytes(StandardCharsets.US_ASCII);
 
-  private final List<GossipNode> nodes = new ArrayList<>();
+  private final List<DefaultGossipNode> nodes = new ArrayList<>();
   private final ExecutorService executor = Executors.newCachedThreadPool();
 
-  /** Finds failures in a third of the usual time. */
-  private static final GossipTuning QUICK =
-      GossipTuning.local().probe(Duration.ofMillis(350), Duration.ofMillis(200)).build();
-
-  private GossipNode start(String name, GossipNode... seeds) throws IOException {
-    return start(GossipConfig.local(name).tuning(QUICK), seeds);
+  /** Starts a node that finds failures in a third of the usual time. */
+  private DefaultGossipNode start(String name, DefaultGossipNode... seeds) throws IOException {
+    return start(
+        GossipConfig.local(name).probe(Duration.ofMillis(350), Duration.ofMillis(200)), seeds);
   }
 
-  private GossipNode start(GossipConfig.Builder config, GossipNode... seeds) throws IOException {
-    GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
+  private DefaultGossipNode start(GossipConfig.Builder config, DefaultGossipNode... seeds)
+      throws IOException {
+    DefaultGossipNode node = DefaultGossipNode.start(config.bind("127.0.0.1", 0).build());
     nodes.add(node);
-    for (GossipNode seed : seeds) {
+    for (DefaultGossipNode seed : seeds) {
       node.join(List.of("127.0.0.1:" + seed.address().getPort())).join();
     }
     return node;
@@ -62,17 +63,17 @@ final class NodeOperationsTest {
 
   @AfterEach
   void close() {
-    nodes.forEach(GossipNode::abort);
+    nodes.forEach(DefaultGossipNode::abort);
     executor.shutdownNow();
   }
 
-  private static void awaitMembers(int count, GossipNode... seenBy) {
-    for (GossipNode node : seenBy) {
+  private static void awaitMembers(int count, DefaultGossipNode... seenBy) {
+    for (DefaultGossipNode node : seenBy) {
       await(node.name() + " knows " + count).until(() -> node.members().size() == count);
     }
   }
 
-  private Subscription answerWithName(GossipNode node) {
+  private Subscription answerWithName(DefaultGossipNode node) {
     return node.handleQuery(
         "who", query -> query.respond(node.name().getBytes(StandardCharsets.UTF_8)), executor);
   }
@@ -81,9 +82,9 @@ final class NodeOperationsTest {
 
   @Test
   void all_targeted_members_ack_a_query_and_those_with_a_handler_respond() throws IOException {
-    GossipNode a = start("a");
-    GossipNode b = start(GossipConfig.local("b").tag("role", "web"), a);
-    GossipNode c = start(GossipConfig.local("c").tag("role", "web"), a);
+    DefaultGossipNode a = start("a");
+    DefaultGossipNode b = start(GossipConfig.local("b").tag("role", "web"), a);
+    DefaultGossipNode c = start(GossipConfig.local("c").tag("role", "web"), a);
     awaitMembers(3, a, b, c);
     answerWithName(a);
     answerWithName(b);
@@ -107,8 +108,8 @@ final class NodeOperationsTest {
 
   @Test
   void a_query_carries_its_source_payload_and_deadline() throws Exception {
-    GossipNode a = start("a");
-    GossipNode b = start("b", a);
+    DefaultGossipNode a = start("a");
+    DefaultGossipNode b = start("b", a);
     awaitMembers(2, a, b);
     BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
     b.handleQuery("who", asked::add, executor);
@@ -130,7 +131,7 @@ final class NodeOperationsTest {
 
   @Test
   void a_handler_may_retry_an_oversized_response_but_responds_only_once() throws Exception {
-    GossipNode a = start("a");
+    DefaultGossipNode a = start("a");
     BlockingQueue<Query> asked = new LinkedBlockingQueue<>();
     a.handleQuery("who", asked::add, executor);
     CompletableFuture<Finished> result =
@@ -152,7 +153,7 @@ final class NodeOperationsTest {
 
   @Test
   void a_request_that_is_invalid_is_rejected_at_once() throws IOException {
-    GossipNode a = start("a");
+    DefaultGossipNode a = start("a");
 
     assertThatThrownBy(
             () -> a.query(QueryRequest.builder("who").payload(Bytes.wrap(new byte[2000])).build()))
@@ -165,7 +166,7 @@ final class NodeOperationsTest {
 
   @Test
   void queries_of_one_name_have_one_handler_at_a_time() throws IOException {
-    GossipNode a = start("a");
+    DefaultGossipNode a = start("a");
     Subscription first = answerWithName(a);
 
     assertThatThrownBy(() -> answerWithName(a))
@@ -178,7 +179,7 @@ final class NodeOperationsTest {
   }
 
   /** Does not wait for the end of the query, so the timeout can be long enough for a busy host. */
-  private Responded firstResponse(GossipNode node) {
+  private Responded firstResponse(DefaultGossipNode node) {
     CompletableFuture<Responded> first = new CompletableFuture<>();
     node.query(
         QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build(),
@@ -194,7 +195,7 @@ final class NodeOperationsTest {
   @Test
   void a_handler_that_throws_or_uses_a_direct_executor_does_not_affect_the_node()
       throws IOException {
-    GossipNode a = start("a");
+    DefaultGossipNode a = start("a");
     a.handleQuery(
         "who",
         query -> {
@@ -210,7 +211,7 @@ final class NodeOperationsTest {
 
   @Test
   void closing_ends_the_queries_that_run() throws IOException {
-    GossipNode a = start("a");
+    DefaultGossipNode a = start("a");
     CompletableFuture<Finished> result =
         a.query(QueryRequest.builder("who").timeout(Duration.ofMinutes(5)).build());
     a.coordinates().join(); // the engine has accepted the query
@@ -226,23 +227,21 @@ final class NodeOperationsTest {
 
   @Test
   void a_key_is_rotated_over_the_whole_cluster() throws IOException {
-    GossipNode a = start(GossipConfig.local("a").key(KEY));
-    GossipNode b = start(GossipConfig.local("b").key(KEY), a);
+    DefaultGossipNode a = start(GossipConfig.local("a").key(KEY));
+    DefaultGossipNode b = start(GossipConfig.local("b").key(KEY), a);
     awaitMembers(2, a, b);
     String before = Base64.getEncoder().encodeToString(KEY);
     String after = Base64.getEncoder().encodeToString(OTHER_KEY);
 
-    assertThat(b.keyring().install(OTHER_KEY).join().isComplete()).isTrue();
-    assertThat(a.keyring().list().join().keyCounts())
-        .containsEntry(before, 2)
-        .containsEntry(after, 2);
-    KeyringReport refused = a.keyring().remove(KEY).join();
+    assertThat(b.installKey(OTHER_KEY).join().isComplete()).isTrue();
+    assertThat(a.listKeys().join().keyCounts()).containsEntry(before, 2).containsEntry(after, 2);
+    KeyringReport refused = a.removeKey(KEY).join();
     assertThat(refused.isComplete()).isFalse();
     assertThat(refused.errors().values()).anyMatch(error -> !error.isEmpty());
-    assertThat(a.keyring().use(OTHER_KEY).join().isComplete()).isTrue();
-    assertThat(b.keyring().remove(KEY).join().isComplete()).isTrue();
+    assertThat(a.useKey(OTHER_KEY).join().isComplete()).isTrue();
+    assertThat(b.removeKey(KEY).join().isComplete()).isTrue();
 
-    KeyringReport last = b.keyring().list().join();
+    KeyringReport last = b.listKeys().join();
     assertThat(last.keyCounts()).containsOnlyKeys(after);
     assertThat(last.primaryKeyCounts()).containsEntry(after, 2);
     assertThat(last.unresponsive()).isEmpty();
@@ -252,12 +251,12 @@ final class NodeOperationsTest {
 
   @Test
   void a_report_names_the_members_that_did_not_answer() throws IOException {
-    GossipNode a = start(GossipConfig.lan("a").key(KEY));
-    GossipNode b = start(GossipConfig.lan("b").key(KEY), a);
+    DefaultGossipNode a = start(GossipConfig.lan("a").key(KEY));
+    DefaultGossipNode b = start(GossipConfig.lan("b").key(KEY), a);
     awaitMembers(2, a, b);
     b.abort();
 
-    KeyringReport report = a.keyring().install(OTHER_KEY).join();
+    KeyringReport report = a.installKey(OTHER_KEY).join();
 
     assertThat(report.unresponsive()).containsExactly("b");
     assertThat(report.responded()).containsOnly("a");
@@ -266,13 +265,13 @@ final class NodeOperationsTest {
 
   @Test
   void keys_are_rejected_without_encryption_or_of_a_wrong_length() throws IOException {
-    GossipNode open = start("open");
-    GossipNode sealed = start(GossipConfig.local("sealed").key(KEY));
+    DefaultGossipNode open = start("open");
+    DefaultGossipNode sealed = start(GossipConfig.local("sealed").key(KEY));
 
-    assertThatThrownBy(() -> open.keyring().list().join())
+    assertThatThrownBy(() -> open.listKeys().join())
         .hasCauseInstanceOf(IllegalStateException.class)
         .hasMessageContaining("does not encrypt");
-    assertThatThrownBy(() -> sealed.keyring().install(new byte[15]))
+    assertThatThrownBy(() -> sealed.installKey(new byte[15]))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("15");
   }
@@ -281,9 +280,9 @@ final class NodeOperationsTest {
 
   @Test
   void a_failed_member_is_force_left_or_forgotten_and_an_alive_one_refutes_it() throws IOException {
-    GossipNode a = start("a");
-    GossipNode b = start("b", a);
-    GossipNode c = start("c", a);
+    DefaultGossipNode a = start("a");
+    DefaultGossipNode b = start("b", a);
+    DefaultGossipNode c = start("c", a);
     awaitMembers(3, a, b, c);
     a.forceLeave("b", false).join();
     await().until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
@@ -309,8 +308,8 @@ final class NodeOperationsTest {
   void suspicion_history_lists_missing_acks_suspecting_members_and_the_outcome()
       throws IOException {
     Instant began = Instant.now();
-    GossipNode a = start("a");
-    GossipNode b =
+    DefaultGossipNode a = start("a");
+    DefaultGossipNode b =
         start(GossipConfig.local("b").bind("127.0.0.1", 0).agent(true), a); // only probes detect it
     awaitMembers(2, a, b);
     b.abort();
@@ -336,9 +335,9 @@ final class NodeOperationsTest {
 
   @Test
   void rtt_is_available_after_an_acked_ping() throws IOException {
-    GossipNode a = start("a");
-    GossipNode b = start("b", a);
-    GossipNode c = start("c", a);
+    DefaultGossipNode a = start("a");
+    DefaultGossipNode b = start("b", a);
+    DefaultGossipNode c = start("c", a);
 
     await().until(() -> a.coordinates().join().size() == 3);
 

@@ -6,7 +6,7 @@ import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.kubernetes.RunRecord.Previous;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -71,7 +71,10 @@ public final class KubernetesPods implements AutoCloseable {
       Duration outOfContact) {}
 
   private record Target(
-      GossipNode member, PodReconciler reconciler, PodTags tags, CompletableFuture<Void> joined) {}
+      DefaultGossipNode member,
+      PodReconciler reconciler,
+      PodTags tags,
+      CompletableFuture<Void> joined) {}
 
   /** How far this agent is in stopping. */
   private enum Phase {
@@ -146,7 +149,7 @@ public final class KubernetesPods implements AutoCloseable {
    * Begins to reconcile the member's registry. Its readers see the first pass when this returns.
    * Call it once.
    */
-  public void registerIn(GossipNode member) {
+  public void registerIn(DefaultGossipNode member) {
     PodReconciler reconciler =
         new PodReconciler(member.registry(), member.catalog(), config::allows, times.retry());
     CompletableFuture<Void> joined = member.catalog().ready();
@@ -242,7 +245,7 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /** Begins to stand in for the nodes that are assigned to this agent, and ends it for others. */
-  private void assignStandIns(GossipNode member, NodeAgents agents) {
+  private void assignStandIns(DefaultGossipNode member, NodeAgents agents) {
     List<String> assigned = agents.assignedTo(own.name);
     for (StandIn standIn : List.copyOf(standIns.values())) {
       String node = standIn.node.name;
@@ -284,7 +287,7 @@ public final class KubernetesPods implements AutoCloseable {
    * Returns whether another agent serves the node. Its instances may arrive after its tag, so they
    * are compared too, unless this agent's own list is outdated.
    */
-  private boolean isTakenOver(FollowedNode node, GossipNode member, NodeAgents agents) {
+  private boolean isTakenOver(FollowedNode node, DefaultGossipNode member, NodeAgents agents) {
     return agents.isHandedOver(node.name, own.name)
         && (!node.isCurrent()
             || node.services().stream()
@@ -292,7 +295,7 @@ public final class KubernetesPods implements AutoCloseable {
                 .allMatch(registered -> hasCopy(member, registered.instance())));
   }
 
-  private static boolean hasCopy(GossipNode member, ServiceInstance instance) {
+  private static boolean hasCopy(DefaultGossipNode member, ServiceInstance instance) {
     return member.catalog().lookup(instance.service()).entries().stream()
         .anyMatch(
             entry ->

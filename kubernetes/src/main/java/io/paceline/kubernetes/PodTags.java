@@ -1,7 +1,7 @@
 package io.paceline.kubernetes;
 
 import io.paceline.common.concurrent.Futures;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 final class PodTags {
   private static final Logger log = LoggerFactory.getLogger(PodTags.class);
 
-  private final GossipNode member;
+  private final DefaultGossipNode member;
   private String servedTag = "";
   private Set<String> incomplete = Set.of();
 
-  PodTags(GossipNode member) {
+  PodTags(DefaultGossipNode member) {
     this.member = member;
   }
 

@@ -6,8 +6,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.kubernetes.PodReconciler.Outcome;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Randomized;
@@ -42,7 +42,7 @@ class HostilePodsTest {
   private final SplittableRandom random = new SplittableRandom(seed);
   private final NodePods pods = new NodePods();
   private final PodsConfig config;
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final PodReconciler reconciler;
 
   HostilePodsTest(@TempDir Path account) throws IOException {
@@ -50,7 +50,7 @@ class HostilePodsTest {
     Files.createFile(account.resolve("ca.crt"));
     List<String> rules = List.of("default:db", "my-shop:db-my-shop", HOSTILE + ":web*");
     config = new PodsConfig("n", URI.create("https://a"), account, rules, Optional.empty());
-    node = GossipNode.start(GossipConfig.local("a").bind("127.0.0.1", 0).build());
+    node = DefaultGossipNode.start(GossipConfig.local("a").bind("127.0.0.1", 0).build());
     reconciler =
         new PodReconciler(node.registry(), node.catalog(), config::allows, Duration.ofHours(1));
   }

@@ -10,9 +10,9 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class KubernetesPodsTest {
   private Duration firstList = PATIENCE;
   private Duration handOver = PATIENCE;
   private ApiServerPath network;
-  private GossipNode member;
+  private DefaultGossipNode member;
   private KubernetesPods pods;
   private final List<AutoCloseable> others = new ArrayList<>();
 
@@ -91,7 +91,7 @@ class KubernetesPodsTest {
         KubernetesPods.connect(
             config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), bootId);
     member =
-        GossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDirectory(data).build());
+        DefaultGossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDir(data).build());
     pods.registerIn(member);
     member.startGossip();
   }
@@ -369,7 +369,7 @@ class KubernetesPodsTest {
     final ApiServerPath path = new ApiServerPath(api.port);
     final TestPod first = create("first");
     final Optional<Path> data;
-    GossipNode agent;
+    DefaultGossipNode agent;
     KubernetesPods agentPods;
 
     OtherNode() throws Exception {
@@ -407,9 +407,9 @@ class KubernetesPodsTest {
       PodsConfig config = new PodsConfig(name, server, directory, List.of("default:*"), data);
       agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
       GossipConfig.Builder gossip =
-          GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).agent(true);
-      data.ifPresent(gossip::dataDirectory);
-      agent = GossipNode.bind(gossip.build());
+          GossipConfig.local(name).bind("127.0.0.1", 0).join(seeds).agent(true);
+      data.ifPresent(gossip::dataDir);
+      agent = DefaultGossipNode.bind(gossip.build());
       agentPods.registerIn(agent);
       agent.startGossip();
     }
@@ -479,7 +479,7 @@ class KubernetesPodsTest {
     assertThat(only().checks()).anyMatch(CheckReport::isMaintenance);
   }
 
-  private static void beginMaintenance(GossipNode agent, TestPod pod) {
+  private static void beginMaintenance(DefaultGossipNode agent, TestPod pod) {
     agent
         .registry()
         .change(

@@ -9,8 +9,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.validation.Arguments;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.kubernetes.PodReconciler.Outcome;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PodReconcilerTest {
   @TempDir Path account;
   private final TestPod web = new TestPod("web-1", "web");
-  private GossipNode node;
+  private DefaultGossipNode node;
   private ServiceRegistry registry;
   private PodReconciler reconciler;
 
@@ -40,7 +40,7 @@ class PodReconcilerTest {
     Files.createFile(account.resolve("token"));
     Files.createFile(account.resolve("ca.crt"));
     node =
-        GossipNode.start(
+        DefaultGossipNode.start(
             GossipConfig.local("a")
                 .bind("127.0.0.1", 0)
                 .serviceValidator(

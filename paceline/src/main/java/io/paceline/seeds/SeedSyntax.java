@@ -1,8 +1,8 @@
 package io.paceline.seeds;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class SeedSyntax {
       }
     }
     providers.addAll(custom);
-    return gossip.seeds(hosts).seedProviders(providers);
+    return gossip.join(hosts).seedProviders(providers);
   }
 
   private static List<String> split(List<String> lists) {

@@ -3,7 +3,7 @@ package io.paceline.settings;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.wan.config.WanConfig;
 import java.util.Optional;
 

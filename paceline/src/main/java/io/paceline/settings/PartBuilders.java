@@ -7,7 +7,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.wan.config.WanConfig;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ final class PartBuilders {
   final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
 
   PartBuilders(String name) {
-    gossip = GossipConfig.builder(name);
+    gossip = GossipConfig.lan(name);
   }
 
   void domains(List<String> domains) {

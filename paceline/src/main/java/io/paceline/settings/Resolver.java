@@ -16,9 +16,8 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.TlsFiles;
@@ -165,7 +164,7 @@ public final class Resolver {
     GossipConfig announced = announcing(config, dc, consul);
     WanRules.check(wan, announced);
     return new MemberConfig(
-        config.name(),
+        config.node(),
         dc,
         Optional.of(announced),
         Optional.of(wan),
@@ -201,10 +200,6 @@ public final class Resolver {
     values.naming(
         Settings.JOIN,
         () -> SeedSyntax.configure(gossip, values.list(Settings.JOIN), custom.seedProviders));
-    GossipTuning.Builder tuning =
-        values.get(Settings.PROFILE).orElse(GossipTuning.Profile.LAN).tuning();
-    values.get(Settings.RECONNECT_TIMEOUT).ifPresent(tuning::reconnectTimeout);
-    gossip.tuning(tuning.build());
     if (values.has(Settings.CONSUL_LAN)) {
       gossip.consulLanPool(datacenter);
     }
@@ -254,14 +249,12 @@ public final class Resolver {
    * directory belongs to one name.
    */
   private GossipConfig withStableName(GossipConfig config) {
-    if (values.has(Settings.NODE)
-        || !config.name().equals(name)
-        || config.dataDirectory().isEmpty()) {
+    if (values.has(Settings.NODE) || !config.node().equals(name) || config.dataDir().isEmpty()) {
       return config;
     }
-    String directory = config.dataDirectory().get().toAbsolutePath().normalize().toString();
+    String directory = config.dataDir().get().toAbsolutePath().normalize().toString();
     UUID stable = UUID.nameUUIDFromBytes(directory.getBytes(StandardCharsets.UTF_8));
-    return config.toBuilder().name(defaultName(stable)).build();
+    return config.toBuilder().node(defaultName(stable)).build();
   }
 
   /** Adds what peers must know of the other parts. */

@@ -19,8 +19,8 @@ import io.paceline.common.validation.Arguments;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.secrets.KeyFile;
@@ -92,15 +92,13 @@ public final class Settings {
           .details(
               "The member ignores peers that have another label or none. This is the label of"
                   + " memberlist; the agents of Serf and Consul have none.")
-          .sets((to, label) -> to.gossip.label(label));
+          .sets((to, label) -> to.gossip.cluster(label));
 
-  public static final Setting<GossipTuning.Profile> PROFILE =
-      cluster(
-              "profile",
-              choice(GossipTuning.Profile.values()),
-              "timing of gossip and failure detection")
+  public static final Setting<GossipProfile> PROFILE =
+      cluster("profile", choice(GossipProfile.values()), "timing of gossip and failure detection")
           .details("All members of a cluster must use the same profile.")
-          .byDefault("lan");
+          .byDefault("lan")
+          .sets((to, profile) -> to.gossip.profile(profile));
 
   public static final Setting<Map<String, String>> TAG =
       cluster(
@@ -123,7 +121,7 @@ public final class Settings {
                   + " An agent also stores its registrations with their checks; those of an"
                   + " application end with its process. Without a directory, nothing survives"
                   + " a restart. Only one member at a time can use a directory.")
-          .sets((to, directory) -> to.gossip.dataDirectory(directory));
+          .sets((to, directory) -> to.gossip.dataDir(directory));
 
   public static final Setting<Duration> RECONNECT_TIMEOUT =
       cluster(
@@ -134,7 +132,8 @@ public final class Settings {
               "For a failed member of Consul's LAN pool, the default is three days. A member that"
                   + " is cut off for longer forgets its peers, and then answers that their services"
                   + " do not exist.")
-          .byDefault("24h");
+          .byDefault("24h")
+          .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
   // ---- Security ----
 
@@ -158,7 +157,7 @@ public final class Settings {
               "key",
               text("KEY"),
               "content of a key file, as an alternative to --key-file")
-          .sets((to, text) -> to.gossip.keyring(text));
+          .sets((to, text) -> to.gossip.key(text));
 
   public static final Setting<Encryption> ENCRYPTION =
       security(

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.SeedProvider;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class BuiltInSeedsTest {
   }
 
   private static void awaitSize(Paceline member, int size) {
-    await().until(() -> member.node().members().size() == size);
+    await().until(() -> member.gossip().orElseThrow().members().size() == size);
   }
 
   private static String newKey() {
@@ -68,8 +68,8 @@ class BuiltInSeedsTest {
   void a_list_is_split_at_commas_until_a_command_begins() {
     String list = "a,srv:7946,mdns,srv:_g._tcp.b@c:8600,exec:aws Name=x,Values=secret";
     List<String> seeds = List.of(list.split(SeedSyntax.SEPARATOR, -1));
-    GossipConfig config = SeedSyntax.configure(GossipConfig.builder("a"), seeds, List.of()).build();
-    assertThat(config.seeds()).containsExactly("a", "srv:7946");
+    GossipConfig config = SeedSyntax.configure(GossipConfig.lan("a"), seeds, List.of()).build();
+    assertThat(config.join()).containsExactly("a", "srv:7946");
     assertThat(config.seedProviders())
         .extracting(SeedProvider::name)
         .containsExactly("mdns", "srv:_g._tcp.b@c:8600", "exec:aws");
@@ -87,13 +87,14 @@ class BuiltInSeedsTest {
   @Test
   void the_join_that_http_clients_can_call_runs_no_command() throws IOException {
     Paceline member = start(Paceline.builder());
-    assertThatIllegalArgumentException().isThrownBy(() -> member.node().join(List.of("exec:id")));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> member.gossip().orElseThrow().join(List.of("exec:id")));
   }
 
   @Test
   void srv_records_give_the_ports_also_if_they_need_tcp() throws Exception {
     Paceline dns = start(Paceline.builder().dns(0));
-    dns.register("gossip", dns.node().address().getPort());
+    dns.register("gossip", dns.gossip().orElseThrow().address().getPort());
     String server = "@127.0.0.1:" + dns.dns().orElseThrow().address().getPort();
     awaitSize(start(Paceline.builder().join("srv:gossip.service.consul" + server)), 2);
 
@@ -108,7 +109,7 @@ class BuiltInSeedsTest {
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void a_member_joins_the_addresses_that_a_command_prints() throws IOException {
-    int port = start(Paceline.builder()).node().address().getPort();
+    int port = start(Paceline.builder()).gossip().orElseThrow().address().getPort();
     String command = script("echo no/address $1") + " 127.0.0.1:" + port;
     awaitSize(start(Paceline.builder().join("exec:" + command)), 2);
   }
@@ -155,9 +156,11 @@ class BuiltInSeedsTest {
       Paceline other = start(Paceline.builder().join("mdns").key(newKey()));
 
       assertThat(other.catalog().ready()).succeedsWithin(PATIENCE);
-      await().until(() -> a.node().metrics().join().toString().contains("UNDECRYPTABLE"));
-      assertThat(other.node().members()).hasSize(1);
-      assertThat(a.node().members()).hasSize(2);
+      await()
+          .until(
+              () -> a.gossip().orElseThrow().metrics().join().toString().contains("UNDECRYPTABLE"));
+      assertThat(other.gossip().orElseThrow().members()).hasSize(1);
+      assertThat(a.gossip().orElseThrow().members()).hasSize(2);
     } finally {
       System.setErr(stderr);
     }

@@ -12,9 +12,9 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.collect.SortedTree;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
 import io.paceline.http.HttpApi;
@@ -37,7 +37,7 @@ class MemberServiceSourceTest {
   private static final String CONSUL = "/v1/health/service/consul?passing";
 
   @AutoClose("abort")
-  private final GossipNode a = start("a");
+  private final DefaultGossipNode a = start("a");
 
   private final ServiceCatalog services =
       CatalogFront.of(a.catalog()).withSource(new MemberServiceSource(a));
@@ -45,7 +45,7 @@ class MemberServiceSourceTest {
 
   @Test
   void instances_of_consul_are_the_alive_members() {
-    try (GossipNode b = start("b")) {
+    try (DefaultGossipNode b = start("b")) {
       a.join(List.of("127.0.0.1:" + b.address().getPort())).join();
       await().until(() -> services.lookup("consul").entries().size() == 2);
       assertThat(services.lookup("Consul").entries())
@@ -126,9 +126,9 @@ class MemberServiceSourceTest {
         .toCompletableFuture();
   }
 
-  private static GossipNode start(String name) {
+  private static DefaultGossipNode start(String name) {
     try {
-      return GossipNode.start(GossipConfig.lan(name).bind("127.0.0.1", 0).build());
+      return DefaultGossipNode.start(GossipConfig.lan(name).bind("127.0.0.1", 0).build());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

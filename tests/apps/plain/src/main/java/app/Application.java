@@ -28,7 +28,8 @@ public final class Application {
   public static void main(String[] args) throws Exception {
     Path tls = Path.of(args[0]);
     try (Paceline gateway = gateway("paris", tls).dns(0).wanExport("web").start();
-        Paceline web = member("paris").join(text(gateway.node().address())).start();
+        Paceline web =
+            member("paris").join(text(gateway.gossip().orElseThrow().address())).start();
         Paceline berlin = linkedTo(gateway, tls);
         Paceline agentless = Paceline.builder().advertise("127.0.0.1").consul(args[1]).start()) {
       web.register("orders", 8080);
@@ -56,7 +57,8 @@ public final class Application {
   }
 
   private static Paceline linkedTo(Paceline gateway, Path tls) throws IOException {
-    String address = "127.0.0.1:" + gateway.node().localMember().tags().get("pl_wan");
+    String address =
+        "127.0.0.1:" + gateway.gossip().orElseThrow().localMember().tags().get("pl_wan");
     return gateway("berlin", tls).wanJoin(address).start();
   }
 

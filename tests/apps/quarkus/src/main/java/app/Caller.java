@@ -65,7 +65,7 @@ public class Application {
   @GET
   @Path("gossip")
   public boolean gossip() {
-    return paceline.hasGossip();
+    return paceline.gossip().isPresent();
   }
 
   private static Service client(String service) {

@@ -3,7 +3,7 @@ package io.paceline.wan;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.engine.LanPool;
 import java.net.InetAddress;

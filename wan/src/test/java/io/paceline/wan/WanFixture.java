@@ -3,8 +3,9 @@ package io.paceline.wan;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.engine.WanStatus;
 import java.io.IOException;
@@ -33,11 +34,11 @@ abstract class WanFixture {
   /** Each pool has its own key and label. */
   static GossipConfig.Builder member(String datacenter, String name) {
     byte[] key = Arrays.copyOf(Bytes.utf8(datacenter).toByteArray(), 16);
-    return GossipConfig.lan(name).bind(ANY_PORT).tag("dc", datacenter).key(key).label(datacenter);
+    return GossipConfig.lan(name).bind(ANY_PORT).tag("dc", datacenter).key(key).cluster(datacenter);
   }
 
   GossipConfig.Builder peer(GossipNode seed, String name) {
-    return member(status(seed).datacenter(), name).seeds("127.0.0.1:" + seed.address().getPort());
+    return member(status(seed).datacenter(), name).join("127.0.0.1:" + seed.address().getPort());
   }
 
   static WanConfig.Builder candidate() {
@@ -48,14 +49,14 @@ abstract class WanFixture {
     return List.of("localhost:" + wan(node).address().orElseThrow().getPort());
   }
 
-  GossipNode start(GossipConfig.Builder config) throws IOException {
+  DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
     return start(config, WanConfig.builder().build());
   }
 
-  GossipNode start(GossipConfig.Builder config, WanConfig links) throws IOException {
+  DefaultGossipNode start(GossipConfig.Builder config, WanConfig links) throws IOException {
     WanRules.check(links, config.build());
     Wan wan = new Wan(links);
-    GossipNode node = GossipNode.bind(config.build(), wan);
+    DefaultGossipNode node = DefaultGossipNode.bind(config.build(), wan);
     nodes.put(node, wan);
     node.startGossip();
     return node;

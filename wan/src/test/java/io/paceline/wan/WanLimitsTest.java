@@ -3,8 +3,8 @@ package io.paceline.wan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
@@ -23,7 +23,7 @@ final class WanLimitsTest extends WanFixture {
   @Test
   @Promise({"W3", "L6"})
   void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
-    GossipNode gateway = start(member("west", "w").label(""), candidate().build());
+    GossipNode gateway = start(member("west", "w").cluster(""), candidate().build());
     List<Socket> sockets = new ArrayList<>();
     try {
       int port = wan(gateway).address().orElseThrow().getPort();

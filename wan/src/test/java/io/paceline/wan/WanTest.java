@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipMeters;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class WanTest extends WanFixture {
   @Test
   void a_join_to_the_gossip_port_is_explained_and_denies_nothing() throws Exception {
     List<String> gossip =
-        List.of("127.0.0.1:" + start(member("west", "w").label("")).address().getPort());
+        List.of("127.0.0.1:" + start(member("west", "w").cluster("")).address().getPort());
 
     GossipNode east = start(member("east", "e"), candidate().join(gossip).build());
     assertThat(east.catalog().lookup("web").isUnknown()).isTrue();
@@ -84,7 +84,7 @@ final class WanTest extends WanFixture {
     GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west"), wan.build());
     wan.join(List.of(text(wan(origin).address().orElseThrow())));
     GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0), wan.build());
-    GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
+    GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).join(text(gateway.address())));
 
     origin.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     plain.catalog().watch("web", event -> {});
@@ -124,7 +124,7 @@ final class WanTest extends WanFixture {
   void a_candidate_remembers_the_datacenters_in_its_data_directory(@TempDir Path dir)
       throws Exception {
     GossipNode west = start(member("west", "w"), candidate().build());
-    GossipConfig.Builder config = member("east", "e").dataDirectory(dir);
+    GossipConfig.Builder config = member("east", "e").dataDir(dir);
     WanConfig wan = candidate().join(at(west)).build();
     GossipNode east = start(config, wan);
     await(() -> !wan(east).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
@@ -145,7 +145,7 @@ final class WanTest extends WanFixture {
     await(wan(plain)::isReady);
 
     List<String> seed = List.of("127.0.0.1:" + plain.address().getPort());
-    start(member("east", "e").seeds(seed), candidate().join(List.of("127.0.0.1:1")).build());
+    start(member("east", "e").join(seed), candidate().join(List.of("127.0.0.1:1")).build());
     await(() -> !status(plain).gateways().isEmpty());
 
     assertThat(plain.catalog().lookup("typo").isAbsent()).isTrue();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Promise;
 import io.paceline.testing.TestCa;
 import io.paceline.wan.config.WanConfig;
@@ -28,11 +28,12 @@ final class WanTlsTest extends WanFixture {
   void a_member_without_settings_imports_over_tls_and_survives_its_gateway(@TempDir Path dir)
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
-    GossipNode origin =
+    DefaultGossipNode origin =
         start(member("west", "w"), tls(ca, ca, "w").exports(List.of("web")).build());
-    GossipNode first = start(member("east", "e1"), tls(ca, ca, "e1").join(at(origin)).build());
-    GossipNode second = start(peer(first, "e2"), tls(ca, ca, "e2").build());
-    GossipNode plain = start(peer(first, "e3"));
+    DefaultGossipNode first =
+        start(member("east", "e1"), tls(ca, ca, "e1").join(at(origin)).build());
+    DefaultGossipNode second = start(peer(first, "e2"), tls(ca, ca, "e2").build());
+    DefaultGossipNode plain = start(peer(first, "e3"));
     for (int i = 0; i < 8; i++) { // more than one frame
       origin
           .registry()
@@ -67,11 +68,11 @@ final class WanTlsTest extends WanFixture {
     String onlyOwn = Files.readString(ca.file());
     String both = onlyOwn + "\n" + Files.readString(foreign.file());
     Files.writeString(foreign.file(), both);
-    GossipNode west = start(member("west", "w"), ownCa(ca, "w").build());
-    GossipNode east = start(member("east", "e"), ownCa(foreign, "e").join(at(west)).build());
-    GossipNode distrusting =
+    DefaultGossipNode west = start(member("west", "w"), ownCa(ca, "w").build());
+    DefaultGossipNode east = start(member("east", "e"), ownCa(foreign, "e").join(at(west)).build());
+    DefaultGossipNode distrusting =
         start(member("south", "s"), ownCa(new TestCa(dir, "third"), "s").join(at(west)).build());
-    GossipNode plaintext = start(member("north", "n"), candidate().join(at(west)).build());
+    DefaultGossipNode plaintext = start(member("north", "n"), candidate().join(at(west)).build());
     awaitProblem(east, "could not link");
     awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
     awaitProblem(plaintext, "could not link");
@@ -92,8 +93,8 @@ final class WanTlsTest extends WanFixture {
     TestCa ca = new TestCa(dir, "ca");
     WanConfig expired = ownCa(ca, "w").build();
     ca.issue("w", it -> it.notBefore(Instant.EPOCH).notAfter(Instant.EPOCH.plusSeconds(1)));
-    GossipNode west = start(member("west", "w"), expired);
-    GossipNode east = start(member("east", "e"), ownCa(ca, "e").join(at(west)).build());
+    DefaultGossipNode west = start(member("west", "w"), expired);
+    DefaultGossipNode east = start(member("east", "e"), ownCa(ca, "e").join(at(west)).build());
 
     awaitProblem(west, "w.pem expired at 1970-01-01T00:00:01Z");
     awaitProblem(east, "the peer's certificate has expired");
@@ -139,11 +140,11 @@ final class WanTlsTest extends WanFixture {
       throws Exception {
     TestCa ca = new TestCa(dir, "ca");
     WanConfig.Builder east = tls(ca, ca, "gateway.East.paceline");
-    GossipNode server = start(member("north", "n"), east.build());
+    DefaultGossipNode server = start(member("north", "n"), east.build());
     WanConfig strict =
         tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
-    GossipNode west = start(member("west", "w"), strict);
-    GossipNode client = start(member("south", "s"), east.join(at(west)).build());
+    DefaultGossipNode west = start(member("west", "w"), strict);
+    DefaultGossipNode client = start(member("south", "s"), east.join(at(west)).build());
     start(member("east", "e"), east.build());
 
     awaitProblem(server, "lacks the DNS name gateway.north.paceline");

@@ -3,8 +3,8 @@ package io.paceline.wan;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
@@ -28,17 +28,17 @@ final class WildcardNodes {
   private WildcardNodes() {}
 
   public static void main(String[] args) throws Exception {
-    try (GossipNode peer = start("peer", PEER, config -> config)) {
+    try (DefaultGossipNode peer = start("peer", PEER, config -> config)) {
       UnaryOperator<GossipConfig.Builder> joining =
-          config -> config.seeds(PEER + ":" + peer.address().getPort());
-      try (GossipNode four = start("four", "0.0.0.0", joining);
-          GossipNode six = start("six", "::", joining)) {
+          config -> config.join(PEER + ":" + peer.address().getPort());
+      try (DefaultGossipNode four = start("four", "0.0.0.0", joining);
+          DefaultGossipNode six = start("six", "::", joining)) {
         awaitPings(peer, four);
         awaitPings(peer, six);
         System.out.println("bound to 0.0.0.0, " + seen(peer, "four"));
         System.out.println("bound to ::, " + seen(peer, "six"));
       }
-      try (GossipNode moved =
+      try (DefaultGossipNode moved =
           start("moved", "0.0.0.0", config -> joining.apply(config).advertise(PUBLIC, 0))) {
         awaitPings(peer, moved);
         System.out.println("told to say " + PUBLIC + ", " + seen(peer, "moved"));
@@ -50,14 +50,14 @@ final class WildcardNodes {
 
   /** One node is bound to a wildcard, a gateway and a member to the address that the host loses. */
   private static void loseAddress(
-      GossipNode peer, UnaryOperator<GossipConfig.Builder> joining, TestCa ca)
+      DefaultGossipNode peer, UnaryOperator<GossipConfig.Builder> joining, TestCa ca)
       throws IOException, InterruptedException {
     Wan gateway = new Wan(candidate(ca, "bound").build());
     UnaryOperator<GossipConfig.Builder> following =
         config -> joining.apply(config).network("10.98.0.0/24");
-    try (GossipNode any = start("any", "0.0.0.0", joining);
-        GossipNode bound = start("bound", LOST, following, gateway);
-        GossipNode member = start("member", LOST, following)) {
+    try (DefaultGossipNode any = start("any", "0.0.0.0", joining);
+        DefaultGossipNode bound = start("bound", LOST, following, gateway);
+        DefaultGossipNode member = start("member", LOST, following)) {
       awaitPings(peer, any);
       awaitPings(peer, bound);
       Process loss =
@@ -75,11 +75,13 @@ final class WildcardNodes {
   }
 
   /** It needs the gateway's port at the new address, and a link from the member's new address. */
-  private static void importThrough(Wan gateway, GossipNode member, TestCa ca) throws IOException {
+  private static void importThrough(Wan gateway, DefaultGossipNode member, TestCa ca)
+      throws IOException {
     String port = PEER + ":" + gateway.address().orElseThrow().getPort();
     WanConfig wan =
         candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
-    try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2"), new Wan(wan))) {
+    try (DefaultGossipNode far =
+        start("far", PEER, config -> config.tag("dc", "dc2"), new Wan(wan))) {
       far.registry().register(ServiceInstance.builder("web").port(0).build()).join();
       member.catalog().watch("web", event -> {});
       await("the member imports a service")
@@ -101,7 +103,7 @@ final class WildcardNodes {
         .keyFile(issued.key());
   }
 
-  private static boolean isAt(GossipNode peer, GossipNode node, String ip) {
+  private static boolean isAt(DefaultGossipNode peer, DefaultGossipNode node, String ip) {
     return peer.member(node.name())
         .orElseThrow()
         .address()
@@ -110,29 +112,29 @@ final class WildcardNodes {
         .equals(ip);
   }
 
-  private static GossipNode start(
+  private static DefaultGossipNode start(
       String name, String ip, UnaryOperator<GossipConfig.Builder> configure) throws IOException {
     return start(name, ip, configure, new Wan(WanConfig.builder().build()));
   }
 
-  private static GossipNode start(
+  private static DefaultGossipNode start(
       String name, String ip, UnaryOperator<GossipConfig.Builder> configure, Wan wan)
       throws IOException {
     GossipConfig.Builder config =
         GossipConfig.local(name).leaveTimeout(Duration.ZERO).bind(ip, 0).key(new byte[16]);
-    GossipNode node = GossipNode.bind(configure.apply(config).build(), wan);
+    DefaultGossipNode node = DefaultGossipNode.bind(configure.apply(config).build(), wan);
     node.startGossip();
     return node;
   }
 
   /** Waits until the peer has acked one of the node's pings with its coordinate. */
-  private static void awaitPings(GossipNode peer, GossipNode node) {
+  private static void awaitPings(DefaultGossipNode peer, DefaultGossipNode node) {
     await(node.name() + " has pinged the peer")
         .atMost(PATIENCE)
         .until(() -> node.coordinates().join().containsKey(peer.name()));
   }
 
-  private static String seen(GossipNode peer, String name) {
+  private static String seen(DefaultGossipNode peer, String name) {
     String address = peer.member(name).orElseThrow().address().getAddress().getHostAddress();
     boolean elsewhere =
         peer.metrics().join().stream()
@@ -148,7 +150,7 @@ final class WildcardNodes {
   private static void refuse() {
     UnaryOperator<GossipConfig.Builder> outsideOnly =
         config -> config.allow(List.of("203.0.113.0/24"));
-    try (GossipNode node = start("refused", "0.0.0.0", outsideOnly)) {
+    try (DefaultGossipNode node = start("refused", "0.0.0.0", outsideOnly)) {
       System.out.println("started at " + PeerAddress.of(node.localMember().address()));
     } catch (IOException e) {
       System.out.println("refused: " + e.getMessage());

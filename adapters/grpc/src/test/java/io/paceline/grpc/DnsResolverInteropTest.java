@@ -8,8 +8,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class DnsResolverInteropTest {
     public static void main(String[] args) throws IOException {
       InetAddress loopback = InetAddress.getLoopbackAddress();
       GossipNode node =
-          GossipNode.start(
+          DefaultGossipNode.start(
               GossipConfig.local("n1").bind(new InetSocketAddress(loopback, 0)).build());
       DnsServer.start(
           DnsConfig.builder().bind(new InetSocketAddress(loopback, 53)).build(), node.catalog());

@@ -2,7 +2,7 @@ package io.paceline.spring;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ListenException;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;

@@ -33,10 +33,10 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
     if (!lifecycle.firstCatalog().isDone()) {
       details.put("notReady", paceline.catalog().snapshot().sourceFreshness().reason());
     }
-    if (!paceline.hasGossip()) {
+    if (paceline.gossip().isEmpty()) {
       return new NodeHealth<>(up, details);
     }
-    GossipNode node = paceline.node();
+    GossipNode node = paceline.gossip().orElseThrow();
     List<Member> members = node.members();
     long alive = members.stream().filter(member -> member.status().isUp()).count();
     details.put("up", alive);

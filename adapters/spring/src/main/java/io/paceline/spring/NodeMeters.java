@@ -25,10 +25,7 @@ final class NodeMeters implements SmartLifecycle {
   @Override
   public void start() {
     Paceline paceline = lifecycle.paceline();
-    if (paceline.hasGossip()) {
-      registries.ifUnique(new GossipMeters(paceline.node())::bindTo);
-      boundNode = paceline.name();
-    }
+    paceline.gossip().ifPresent(node -> registries.ifUnique(new GossipMeters(node)::bindTo));
   }
 
   @Override

@@ -44,9 +44,7 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
     if (executor == null) {
       Paceline paceline = lifecycle.paceline();
       executor = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
-      if (paceline.hasGossip()) {
-        subscriptions.add(paceline.node().listen(this, executor));
-      }
+      paceline.gossip().ifPresent(node -> subscriptions.add(node.listen(this, executor)));
       CatalogFront catalog = CatalogFront.of(paceline.catalog());
       subscriptions.add(
           needsAllServices

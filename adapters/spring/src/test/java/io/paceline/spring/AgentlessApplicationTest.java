@@ -53,7 +53,7 @@ class AgentlessApplicationTest {
   void without_gossip_it_is_in_consul_until_it_stops_and_finds_consuls_services() throws Exception {
     try (ConfigurableApplicationContext orders = start("orders", "paceline.node=alone")) {
       PacelineLifecycle lifecycle = orders.getBean(PacelineLifecycle.class);
-      assertThat(lifecycle.paceline().hasGossip()).isFalse();
+      assertThat(lifecycle.paceline().gossip()).isEmpty();
       awaitPassingInConsul("orders");
       awaitPort(orders, "legacy", 70);
       assertThat(NodeHealth.of(lifecycle, "up", "unknown", "down").status()).isEqualTo("up");
@@ -68,7 +68,7 @@ class AgentlessApplicationTest {
             start(
                 "shop",
                 "paceline.bind=127.0.0.1:0",
-                "paceline.join=127.0.0.1:" + peer.node().address().getPort())) {
+                "paceline.join=127.0.0.1:" + peer.gossip().orElseThrow().address().getPort())) {
       peer.register("stock", 71);
 
       awaitPassingInConsul("shop");

@@ -141,7 +141,7 @@ class ApplicationLifecycleTest {
       new OriginRegistry(lifecycle.paceline().registry(), Origin.Kind.MDNS)
           .register(ServiceInstance.builder("printer").port(631).build())
           .join();
-      InetSocketAddress gossip = lifecycle.paceline().node().address();
+      InetSocketAddress gossip = lifecycle.paceline().gossip().orElseThrow().address();
       assertThat(isOffered(discovery)).isTrue();
 
       context.stop();
@@ -170,7 +170,7 @@ class ApplicationLifecycleTest {
       CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
       try (var context =
           orders(
-                  "paceline.join=127.0.0.1:" + caller.node().address().getPort(),
+                  "paceline.join=127.0.0.1:" + caller.gossip().orElseThrow().address().getPort(),
                   "paceline.drain-delay=0s")
               .initializers(
                   (GenericApplicationContext it) ->

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -137,8 +137,10 @@ class PacelineAutoConfigurationTest {
         first ->
             defaults.run(
                 second -> {
-                  GossipNode one = first.getBean(PacelineLifecycle.class).paceline().node();
-                  GossipNode other = second.getBean(PacelineLifecycle.class).paceline().node();
+                  GossipNode one =
+                      first.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
+                  GossipNode other =
+                      second.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
                   assertThat(other.address()).isNotEqualTo(one.address());
                   assumeThat(one.address().getPort()).isEqualTo(GossipConfig.DEFAULT_PORT);
                   await()
@@ -158,7 +160,8 @@ class PacelineAutoConfigurationTest {
               String port =
                   west.getBean(PacelineLifecycle.class)
                       .paceline()
-                      .node()
+                      .gossip()
+                      .orElseThrow()
                       .localMember()
                       .tags()
                       .get("pl_wan");
@@ -184,7 +187,8 @@ class PacelineAutoConfigurationTest {
             "paceline.node=n1", "paceline.advertise=[::1]:7000", "paceline.tag.role=web")
         .run(
             context -> {
-              GossipNode node = context.getBean(PacelineLifecycle.class).paceline().node();
+              GossipNode node =
+                  context.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
               assertThat(node.name()).isEqualTo("n1");
               assertThat(node.address().getPort()).isEqualTo(7000);
               assertThat(node.localMember().tags()).containsEntry("role", "web");

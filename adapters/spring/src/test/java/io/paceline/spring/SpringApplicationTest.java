@@ -79,7 +79,14 @@ class SpringApplicationTest {
   private ConfigurableApplicationContext joined(
       ConfigurableApplicationContext first, String application, String... properties) {
     List<String> all = new ArrayList<>(List.of(properties));
-    int port = first.getBean(PacelineLifecycle.class).paceline().node().address().getPort();
+    int port =
+        first
+            .getBean(PacelineLifecycle.class)
+            .paceline()
+            .gossip()
+            .orElseThrow()
+            .address()
+            .getPort();
     all.add("paceline.join=127.0.0.1:" + port);
     return start(application, all.toArray(String[]::new));
   }
@@ -120,10 +127,10 @@ class SpringApplicationTest {
     assertThat(shop.getBean(DiscoveryClient.class).getServices()).contains("orders", "shop");
     assertThat(reactive(shop)).extracting(ServiceInstance::getPort).contains(instance.getPort());
 
-    String name = orders.getBean(PacelineLifecycle.class).paceline().node().name();
+    String name = orders.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow().name();
     orders.close();
     awaitInstances(shop, "orders", 0);
-    var node = shop.getBean(PacelineLifecycle.class).paceline().node();
+    var node = shop.getBean(PacelineLifecycle.class).paceline().gossip().orElseThrow();
     await("the leave, which follows the deregistration")
         .until(() -> node.member(name).orElseThrow().status() == MemberStatus.LEFT);
   }
@@ -205,7 +212,8 @@ class SpringApplicationTest {
     return context
         .getBean(PacelineLifecycle.class)
         .paceline()
-        .node()
+        .gossip()
+        .orElseThrow()
         .catalog()
         .lookup("orders")
         .entries();

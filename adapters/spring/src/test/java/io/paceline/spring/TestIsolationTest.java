@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,10 +59,11 @@ class TestIsolationTest {
     void is_a_cluster_of_one_on_a_free_port(@Autowired PacelineLifecycle lifecycle) {
       Paceline paceline = lifecycle.paceline();
       assertThat(paceline.catalog().lookup("billing").isAbsent()).as("waits for no seed").isTrue();
-      assertThat(paceline.node().address().getPort()).isNotEqualTo(GossipConfig.DEFAULT_PORT);
-      assertThat(paceline.node().localMember().tags()).doesNotContainKey("pl_wan");
+      assertThat(paceline.gossip().orElseThrow().address().getPort())
+          .isNotEqualTo(GossipConfig.DEFAULT_PORT);
+      assertThat(paceline.gossip().orElseThrow().localMember().tags()).doesNotContainKey("pl_wan");
       assertThat(paceline.consul()).isEmpty();
-      assertThat(paceline.node().localMember().tags())
+      assertThat(paceline.gossip().orElseThrow().localMember().tags())
           .containsEntry("role", "web")
           .containsEntry("dc", Paceline.DEFAULT_DATACENTER);
     }
@@ -76,7 +77,7 @@ class TestIsolationTest {
   class WithAgent {
     @Test
     void is_not_a_member(@Autowired PacelineLifecycle lifecycle) {
-      assertThat(lifecycle.paceline().hasGossip()).isFalse();
+      assertThat(lifecycle.paceline().gossip()).isEmpty();
     }
   }
 
@@ -86,13 +87,14 @@ class TestIsolationTest {
   class WithSeeds {
     @DynamicPropertySource
     static void seeds(DynamicPropertyRegistry properties) {
-      properties.add("paceline.join", () -> "127.0.0.1:" + cluster.node().address().getPort());
+      properties.add(
+          "paceline.join", () -> "127.0.0.1:" + cluster.gossip().orElseThrow().address().getPort());
     }
 
     @Test
     void joins_them_and_is_customized(@Autowired PacelineLifecycle lifecycle) {
       String name = lifecycle.paceline().name();
-      await().until(() -> cluster.node().member(name).isPresent());
+      await().until(() -> cluster.gossip().orElseThrow().member(name).isPresent());
       assertThat(lifecycle.paceline().datacenter()).isEqualTo("customized");
     }
   }

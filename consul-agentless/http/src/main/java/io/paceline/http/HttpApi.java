@@ -7,7 +7,7 @@ import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.http.access.Right;
 import io.paceline.http.agent.AgentServiceApi;
 import io.paceline.http.agent.LeaseApi;
@@ -132,7 +132,7 @@ public final class HttpApi implements HttpHandler {
     private InetAddress clientAddress = InetAddress.getLoopbackAddress();
     private CheckTargets checkTargets = CheckTargets.THIS_HOST;
     private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
-    private Optional<GossipNode> gossip = Optional.empty();
+    private Optional<DefaultGossipNode> gossip = Optional.empty();
     private Supplier<CompletionStage<List<MemberJson>>> gateways =
         () -> CompletableFuture.completedStage(List.of());
     private Optional<PassThrough> passThrough = Optional.empty();
@@ -181,7 +181,7 @@ public final class HttpApi implements HttpHandler {
      * Adds the endpoints of members, status, events, coordinates, keys and the change feed, and
      * sets {@link #roundTripsFrom} to the node's estimates.
      */
-    public Builder gossip(GossipNode value) {
+    public Builder gossip(DefaultGossipNode value) {
       gossip = Optional.of(value);
       return roundTripsFrom(value::roundTrips);
     }
@@ -270,7 +270,7 @@ public final class HttpApi implements HttpHandler {
         new CatalogWriteApi(agent).addTo(routes);
       }
       if (gossip.isPresent()) {
-        GossipNode member = gossip.get();
+        DefaultGossipNode member = gossip.get();
         ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
         new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
         new MembersApi(agent, member, members, gateways).addTo(routes);

@@ -9,8 +9,8 @@ import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.local.PoolDatacenters;
@@ -28,23 +28,23 @@ import java.util.function.Function;
 
 /** The HTTP API of a real node on loopback, called without an HTTP server. */
 public final class TestAgent implements AutoCloseable {
-  public final GossipNode node;
+  public final DefaultGossipNode node;
   public final LocalAgent local;
   final HttpApi api;
   public Function<String, RoundTrips> roundTrips = member -> RoundTrips.UNKNOWN;
 
   /** Answers from the node's own catalog. */
   public TestAgent(String name) {
-    this(name, GossipNode::catalog);
+    this(name, DefaultGossipNode::catalog);
   }
 
-  public TestAgent(String name, Function<GossipNode, ServiceCatalog> catalog) {
+  public TestAgent(String name, Function<DefaultGossipNode, ServiceCatalog> catalog) {
     this(GossipConfig.lan(name).bind("127.0.0.1", 0).build(), catalog);
   }
 
-  TestAgent(GossipConfig config, Function<GossipNode, ServiceCatalog> catalog) {
+  TestAgent(GossipConfig config, Function<DefaultGossipNode, ServiceCatalog> catalog) {
     try {
-      node = GossipNode.start(config);
+      node = DefaultGossipNode.start(config);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,8 +7,9 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,7 +27,7 @@ final class MdnsPeer {
 
   private MdnsPeer() throws IOException {
     InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    node = GossipNode.start(GossipConfig.lan("peer").bind(loopback).build());
+    node = DefaultGossipNode.start(GossipConfig.lan("peer").bind(loopback).build());
   }
 
   /** Answers each line of the standard input, whose words are separated by tabs, with one line. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
-import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ class KilledApplicationTest {
           System.out.println(
               "hidden after " + (System.nanoTime() - killedNanos) / 1_000_000 + " ms");
         }
-        assertThat(caller.node().suspicionHistory(name).join())
+        assertThat(caller.gossipNode().suspicionHistory(name).join())
             .extracting(SuspicionEvent::kind)
             .contains(SuspicionEvent.Kind.CRASHED);
         assertThat(get(agent, "/v1/paceline/why/" + name)).containsIgnoringCase("crashed");
@@ -67,7 +67,7 @@ class KilledApplicationTest {
   }
 
   private static long watchesOpened(Paceline member) {
-    return member.node().metrics().join().stream()
+    return member.gossip().orElseThrow().metrics().join().stream()
         .filter(metric -> metric.tags().containsValue("watches_opened"))
         .mapToLong(metric -> metric.value())
         .sum();

@@ -8,8 +8,8 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.grpc.PacelineNameResolverProvider;
 import java.io.IOException;
 import java.util.Set;
@@ -64,7 +64,11 @@ public final class GrpcExample {
   }
 
   private static GossipNode start(String name, String... seeds) throws IOException {
-    return GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seeds).build());
+    return GossipNode.builder(name)
+        .profile(GossipProfile.LOCAL)
+        .bind("127.0.0.1", 0)
+        .join(seeds)
+        .start();
   }
 
   private static String seed(GossipNode node) {

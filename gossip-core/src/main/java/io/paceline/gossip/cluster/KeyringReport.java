@@ -5,7 +5,7 @@ import io.paceline.common.collect.OrderedMap;
 import java.util.List;
 import java.util.Map;
 
-/** The result of an operation of {@code ClusterKeyring}. Immutable. */
+/** The result of a key operation, such as {@code GossipNode.installKey}. Immutable. */
 @AutoValue
 public abstract class KeyringReport {
 

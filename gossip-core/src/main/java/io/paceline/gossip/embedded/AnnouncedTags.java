@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.gossip.embedded;
 
 import io.paceline.common.validation.Arguments;
 import io.paceline.gossip.replication.CatalogProtocol;

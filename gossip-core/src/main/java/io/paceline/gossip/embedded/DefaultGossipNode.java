@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.gossip.embedded;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,7 +6,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.ListenerExecutor;
@@ -14,16 +13,15 @@ import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.RequiredLibraries;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.gossip.cluster.NetworkCoordinate;
 import io.paceline.gossip.cluster.Query;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
@@ -34,24 +32,25 @@ import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.AddressMonitor;
 import io.paceline.gossip.node.DatacenterLinks;
+import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.node.NodeCatalog;
 import io.paceline.gossip.node.NodeEvents;
 import io.paceline.gossip.node.NodeMetrics;
 import io.paceline.gossip.node.NodeProblems;
 import io.paceline.gossip.node.NodeQueries;
 import io.paceline.gossip.serf.KeyManager;
+import io.paceline.gossip.serf.KeyOperation;
 import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.serf.RequestRules;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.storage.StoredKeys;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.gossip.transport.NettyDriver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,17 +69,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a gossip cluster that runs in this process. It discovers peers, detects their
- * failures, and shares the service catalog with other Paceline nodes. It is a full member of a Serf
- * cluster. It is thread-safe, and several nodes may run in one JVM.
- *
- * <p>Code chained to a future runs on a shared daemon thread unless it names another executor. A
- * method with an invalid argument throws immediately. A future fails if the state of the node
- * prevents the operation, or if the Lamport time (up to 8 more bytes) pushes a message over its
- * size limit.
+ * The implementation of {@link GossipNode}, with the operations that the agent needs in addition.
+ * Thread-safe.
  */
-public final class GossipNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
+public final class DefaultGossipNode implements GossipNode {
+  private static final Logger LOG = LoggerFactory.getLogger(DefaultGossipNode.class);
 
   private final GossipConfig config;
   private final NodeStore store;
@@ -89,7 +82,7 @@ public final class GossipNode implements AutoCloseable {
   private final DatacenterLinks links;
   private final NodeCatalog catalog;
   private final NodeQueries queries;
-  private final ClusterKeyring keyring;
+  private final boolean hasKeys;
   private final AddressMonitor addresses;
   private final RequestRules rules;
   private final AnnouncedTags announcedTags;
@@ -98,7 +91,7 @@ public final class GossipNode implements AutoCloseable {
   /** Whether gossip has started. Before that, a leave would notify no peer. */
   private volatile boolean gossiping;
 
-  private GossipNode(GossipConfig config, NodeStore store, DatacenterLinks links)
+  private DefaultGossipNode(GossipConfig config, NodeStore store, DatacenterLinks links)
       throws IOException {
     this.config = config;
     this.store = store;
@@ -108,7 +101,7 @@ public final class GossipNode implements AutoCloseable {
     this.links = links;
     this.catalog =
         new NodeCatalog(
-            config.name(),
+            config.node(),
             driver,
             events,
             links.catalogs(),
@@ -121,12 +114,12 @@ public final class GossipNode implements AutoCloseable {
             tags ->
                 driver.command(
                     new Command.SetTags(config.announced(tags, links.tags())), () -> null));
-    this.rules = new RequestRules(config.serf(), config.name());
+    this.rules = new RequestRules(config.serf(), config.node());
     this.queries = new NodeQueries(driver, events, rules);
-    this.keyring = new ClusterKeyring(queries, keys.isPresent());
+    this.hasKeys = keys.isPresent();
     this.addresses =
         new AddressMonitor(
-            config.name(),
+            config.node(),
             config.advertise(),
             config.network(),
             config.allowList(),
@@ -177,18 +170,9 @@ public final class GossipNode implements AutoCloseable {
         : stored;
   }
 
-  /**
-   * Binds the ports and starts gossiping. The seeds of the configuration are resolved and joined in
-   * the background, for as long as the node runs; {@code catalog().ready()} completes when the
-   * catalog of the cluster has arrived.
-   *
-   * @throws IllegalArgumentException if a seed is on another host and the node is bound to loopback
-   * @throws IllegalStateException if a required library is missing from the class path
-   * @throws java.net.BindException if the port is in use
-   * @throws IOException if the node cannot listen or its data directory cannot be used
-   */
-  public static GossipNode start(GossipConfig config) throws IOException {
-    GossipNode node = bind(config);
+  /** Starts a node as {@link GossipNode.Builder#start} describes. */
+  public static DefaultGossipNode start(GossipConfig config) throws IOException {
+    DefaultGossipNode node = bind(config);
     node.startGossip();
     return node;
   }
@@ -198,21 +182,22 @@ public final class GossipNode implements AutoCloseable {
    * until {@link #startGossip} is called. In between, a process can start other servers that may
    * fail.
    */
-  public static GossipNode bind(GossipConfig config) throws IOException {
+  public static DefaultGossipNode bind(GossipConfig config) throws IOException {
     return bind(config, DatacenterLinks.NONE);
   }
 
   /** Like {@link #bind(GossipConfig)}, for a node with links to other datacenters. */
   @SuppressWarnings("exports")
-  public static GossipNode bind(GossipConfig config, DatacenterLinks links) throws IOException {
+  public static DefaultGossipNode bind(GossipConfig config, DatacenterLinks links)
+      throws IOException {
     RequiredLibraries.of("gossip")
         .requireNetty()
         .requireEpoll()
         .require("com.google.re2j", "re2j", "com.google.re2j.Pattern");
     config.requireReachableSeeds();
-    NodeStore store = NodeStore.open(config.name(), config.dataDirectory(), config.agent());
+    NodeStore store = NodeStore.open(config.node(), config.dataDir(), config.agent());
     try {
-      return OwnedThreads.startAside(() -> new GossipNode(config, store, links));
+      return OwnedThreads.startAside(() -> new DefaultGossipNode(config, store, links));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -230,38 +215,23 @@ public final class GossipNode implements AutoCloseable {
     links.start();
     if (config.hasSeeds()) {
       join(
-          new Command.Join(config.withPort(config.seeds()), config.providers().kinds()),
+          new Command.Join(config.withPort(config.join()), config.providers().kinds()),
           new CompletableFuture<>());
     }
     driver.command(new Command.Rejoin(), () -> null);
   }
 
-  /** Returns the local member's name. */
+  @Override
   public String name() {
-    return config.name();
+    return config.node();
   }
 
-  /**
-   * Returns the address that is advertised to peers, with the port that was actually bound. It
-   * changes if the node is bound to a wildcard address and the host's address changes.
-   */
+  @Override
   public InetSocketAddress address() {
     return localMember().address();
   }
 
-  /**
-   * Joins a cluster through the given seeds, each written as {@code HOST} or {@code HOST:PORT}. The
-   * future returns the number of seeds reached, which is 0 if they resolve only to this node's
-   * address. It fails with an {@link IOException} if none could be reached. In either case, the
-   * seeds are resolved again in the background: every 15 seconds, less often in a large cluster,
-   * and every few seconds while none is reached.
-   *
-   * <p>If this node was a cluster of one, its catalog is unknown until the joined cluster's catalog
-   * has arrived, or the attempt has failed. Wait for this future, then for {@code
-   * catalog().ready()}.
-   *
-   * @throws IllegalArgumentException if a seed is malformed
-   */
+  @Override
   public CompletableFuture<Integer> join(List<String> seeds) {
     CompletableFuture<Integer> result = new CompletableFuture<>();
     return join(new Command.Join(config.withPort(seeds)), result).thenCompose(begun -> result);
@@ -277,64 +247,41 @@ public final class GossipNode implements AutoCloseable {
         });
   }
 
-  /**
-   * Returns the address of the process that won a name conflict, if the node has closed itself for
-   * that reason; see {@link MembershipListener#onNameLost}.
-   */
+  @Override
   public Optional<InetSocketAddress> nameConflictWinner() {
     return events.nameConflictWinner();
   }
 
-  /** Returns all members in any status, ordered by name. */
+  @Override
   public List<Member> members() {
     return events.state().members();
   }
 
-  /** Returns the local member. */
+  @Override
   public Member localMember() {
     return events.state().localMember();
   }
 
-  /** Returns the member with the given name, if it is known. */
+  @Override
   public Optional<Member> member(String name) {
     requireNonNull(name, "name");
     return Members.find(members(), name);
   }
 
-  /**
-   * Returns the service catalog that the Paceline members of the cluster share. It omits the
-   * services of members that have failed or left. Once the node is closed, it rejects lookups.
-   */
+  @Override
   public ServiceCatalog catalog() {
     return catalog.front();
   }
 
-  /** Returns the registry of the services that this node owns. */
+  @Override
   public ServiceRegistry registry() {
     return catalog.registry();
   }
 
   /**
-   * Returns a builder for a chooser of a service's instances. It is preconfigured with the {@link
-   * #roundTrips}, and with this node's name for subsetting large services.
-   */
-  public ServiceChooser.Builder chooser(String service) {
-    return catalog.chooser(service);
-  }
-
-  /**
-   * Returns the estimated round trips from this node to its peers, from network coordinates
-   * (Vivaldi). While they are in use, the estimates are at most a second old. There is no estimate
-   * for a peer that has not acked a ping from this node, or that does not run Serf. A closed node
-   * keeps its last estimates.
-   */
-  public RoundTrips roundTrips() {
-    return roundTrips(name());
-  }
-
-  /**
-   * Returns the estimated round trips from another member, using the coordinates known to this
-   * node. There are no estimates if that member is unknown or has not acked a ping from this node.
+   * Returns the estimated round trips from a member, using the coordinates known to this node.
+   * There are no estimates if that member is unknown or has not acked a ping from this node. While
+   * they are in use, the estimates are at most a second old.
    *
    * @param member the member's exact name
    */
@@ -342,25 +289,17 @@ public final class GossipNode implements AutoCloseable {
     return catalog.roundTrips(member);
   }
 
-  /**
-   * Adds a listener. It first receives {@link MembershipEvent.Joined} for every alive or leaving
-   * member, then every change. It runs on a shared daemon thread and may block.
-   */
+  @Override
   public Subscription listen(MembershipListener listener) {
     return listen(listener, SharedThreads.EXECUTOR);
   }
 
-  /** Like {@link #listen(MembershipListener)}, but on the given executor. */
+  @Override
   public Subscription listen(MembershipListener listener, Executor executor) {
     return events.listen(listener, executor, driver);
   }
 
-  /**
-   * Replaces the local member's tags; peers see them with the next gossip.
-   *
-   * @throws IllegalArgumentException if they exceed 512 bytes when encoded, or conflict with the
-   *     tags required by Consul's pool
-   */
+  @Override
   public CompletableFuture<Void> setTags(Map<String, String> tags) {
     return announcedTags.setOwn(tags);
   }
@@ -379,106 +318,90 @@ public final class GossipNode implements AutoCloseable {
     return announcedTags.setIncomplete(source, services);
   }
 
-  /**
-   * Sets one of Paceline's reserved tags, which {@link #setTags} does not replace. This method is
-   * not API. @hidden
-   */
-  @SuppressWarnings("InvalidBlockTag") // javadoc allows it on a method
+  /** Sets one of Paceline's reserved tags, which {@link #setTags} does not replace. */
   public CompletableFuture<Void> setReservedTag(String name, String value) {
     return announcedTags.setReserved(name, value);
   }
 
-  /**
-   * Sends a user event to all members.
-   *
-   * @param coalesce whether receivers may keep only the latest of several events with this name
-   * @throws IllegalArgumentException if the encoded event exceeds 512 bytes
-   */
+  @Override
   public CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce) {
     Bytes copy = Bytes.copyOf(payload);
     rules.requireEvent(name, copy);
     return driver.command(new Command.FireEvent(name, copy, coalesce), () -> null);
   }
 
-  /**
-   * Sends a query to the members, including this node. The future completes with the responses
-   * after the request's timeout. It fails if 256 queries are already running.
-   *
-   * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
-   *     name
-   */
+  @Override
   public CompletableFuture<Finished> query(QueryRequest request) {
     return queries.send(request);
   }
 
-  /**
-   * Like {@link #query(QueryRequest)}, but also reports each ack, each response and the end of the
-   * query to a listener. The listener runs on a shared daemon thread, in order, one call at a time.
-   */
+  @Override
   public CompletableFuture<Finished> query(
       QueryRequest request, Consumer<? super QueryProgress> listener) {
     return query(request, listener, SharedThreads.EXECUTOR);
   }
 
-  /** Like {@link #query(QueryRequest, Consumer)}, but on the given executor. */
+  @Override
   public CompletableFuture<Finished> query(
       QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
     return queries.send(request, listener, executor);
   }
 
-  /**
-   * Handles the queries with this name that target this node, until the subscription is closed.
-   * Queries without a handler are still acknowledged. While 256 handler calls are pending, further
-   * queries are dropped. The handler runs on a shared daemon thread, one query at a time. It may
-   * respond later, on another thread, or not at all. Its exceptions are logged.
-   *
-   * @throws IllegalArgumentException if the name is reserved or already has a handler
-   */
+  @Override
   public Subscription handleQuery(String name, Consumer<? super Query> handler) {
     return queries.handle(name, handler);
   }
 
-  /** Like {@link #handleQuery(String, Consumer)}, but on an executor, possibly in parallel. */
+  @Override
   public Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor) {
     return queries.handle(name, handler, executor);
   }
 
-  /** Returns the keys of the whole cluster. */
-  public ClusterKeyring keyring() {
-    return keyring;
+  @Override
+  public CompletableFuture<KeyringReport> listKeys() {
+    return operateKeys(KeyOperation.LIST, Bytes.EMPTY);
   }
 
-  /**
-   * Marks a failed member as left, so that peers stop reconnecting to it. An alive member is shown
-   * as leaving until it refutes that. The future completes when the new status is shown here; it
-   * fails with {@link IllegalArgumentException} if no member has that name.
-   *
-   * @param prune whether all members should also remove it from their lists immediately, instead of
-   *     after a day. This can be repeated for a member that the local node has already removed, in
-   *     case peers missed the broadcast
-   */
+  @Override
+  public CompletableFuture<KeyringReport> installKey(byte[] key) {
+    return changeKeys(KeyOperation.INSTALL, key);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> useKey(byte[] key) {
+    return changeKeys(KeyOperation.USE, key);
+  }
+
+  @Override
+  public CompletableFuture<KeyringReport> removeKey(byte[] key) {
+    return changeKeys(KeyOperation.REMOVE, key);
+  }
+
+  private CompletableFuture<KeyringReport> changeKeys(KeyOperation operation, byte[] key) {
+    Bytes copy = Bytes.copyOf(key);
+    GossipSecurity.requireKey(copy);
+    return operateKeys(operation, copy);
+  }
+
+  private CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
+    return hasKeys
+        ? queries.operateKeys(operation, key)
+        : CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "this node does not encrypt gossip, so it has no keys to list or change"));
+  }
+
+  @Override
   public CompletableFuture<Void> forceLeave(String name, boolean prune) {
     return driver.command(new Command.ForceLeave(requireNonNull(name), prune), () -> null);
   }
 
-  /**
-   * Declares that the members that this node reaches are the whole cluster. The node stops waiting
-   * for seeds, former peers and lost peers that do not respond, so its catalog becomes current and
-   * reports their services as absent. It still dials them, and merges with them if they return.
-   *
-   * <p>Call it only if those members are gone. A node cannot distinguish that from a network
-   * partition, unless their hosts refuse connections. The call has no effect if the node is not
-   * waiting for any member.
-   */
+  @Override
   public CompletableFuture<Void> bootstrap() {
     return driver.command(new Command.Bootstrap(), () -> null);
   }
 
-  /**
-   * Returns the estimated round trip between two members, from their network coordinates (Vivaldi).
-   * The estimate is absent until both have acked a ping from this node; the node's own coordinate
-   * is always known. Members that do not run Serf have no coordinates.
-   */
+  @Override
   public CompletableFuture<Optional<Duration>> rtt(String a, String b) {
     requireNonNull(a, "a");
     requireNonNull(b, "b");
@@ -489,19 +412,8 @@ public final class GossipNode implements AutoCloseable {
    * Returns the coordinates of this node and of all peers that have acked one of its pings, by
    * name.
    */
-  public CompletableFuture<Map<String, NetworkCoordinate>> coordinates() {
-    return driver.read(GossipEngine::coordinates).thenApply(GossipNode::toPublic);
-  }
-
-  private static Map<String, NetworkCoordinate> toPublic(Map<String, Coordinate> byMember) {
-    Map<String, NetworkCoordinate> all = new LinkedHashMap<>();
-    byMember.forEach(
-        (member, at) ->
-            all.put(
-                member,
-                NetworkCoordinate.of(
-                    at.vector().toArray(), at.error(), at.adjustment(), at.height())));
-    return Collections.unmodifiableMap(all);
+  public CompletableFuture<Map<String, Coordinate>> coordinates() {
+    return driver.read(GossipEngine::coordinates);
   }
 
   /**
@@ -513,10 +425,7 @@ public final class GossipNode implements AutoCloseable {
     return events.coordinates().watch(listener, new ListenerExecutor(executor));
   }
 
-  /**
-   * Returns this node's metrics, described in {@code docs/reference/metrics.md}. For Micrometer,
-   * use {@link GossipMeters}.
-   */
+  @Override
   public CompletableFuture<List<Metric>> metrics() {
     return driver
         .read(engine -> NodeMetrics.of(engine.metrics(), driver, members(), catalog))
@@ -562,11 +471,7 @@ public final class GossipNode implements AutoCloseable {
             });
   }
 
-  /**
-   * Leaves the cluster gracefully. The node {@linkplain ServiceRegistry#drainAll drains} the local
-   * services, and peers then show this member as left, not failed. The future completes when the
-   * leave has been broadcast (best effort). The node keeps responding and must still be closed.
-   */
+  @Override
   public CompletableFuture<Void> leave() {
     return registry()
         .drainAll()
@@ -593,22 +498,13 @@ public final class GossipNode implements AutoCloseable {
         "restart grace",
         grace,
         "be from 1s to 1m");
-    Duration delay = config.tuning().gossipInterval().multipliedBy(3);
+    Duration delay = config.swim().gossip().interval().multipliedBy(3);
     return announcedTags
         .setRestarting(grace)
         .thenCompose(
             set -> SharedThreads.completeAfter(delay, new CompletableFuture<Void>(), null));
   }
 
-  /**
-   * Drains and leaves as {@link #leave} does, then calls {@link #abort}. If the node has peers,
-   * this method blocks for a few seconds, and at most for {@link GossipConfig#leaveTimeout} in each
-   * of the two steps. An interrupt during the call ends the wait. It is idempotent, and listeners
-   * may call it.
-   *
-   * <p>After a leave, a restarted node rejoins only if it has seeds. If the seeds lead to no peer,
-   * it tries the peers that it has stored.
-   */
   @Override
   public void close() {
     offLoop(
@@ -620,11 +516,7 @@ public final class GossipNode implements AutoCloseable {
         });
   }
 
-  /**
-   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers treat this
-   * as a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
-   * threads have ended when this method returns.
-   */
+  @Override
   public void abort() {
     offLoop(
         () -> {
@@ -639,8 +531,13 @@ public final class GossipNode implements AutoCloseable {
         });
   }
 
+  @Override
+  public String toString() {
+    return "GossipNode[" + name() + "]";
+  }
+
   private void onNameLost(PeerAddress winner) {
-    String reason = "the name \"" + config.name() + "\" belongs to the process at " + winner;
+    String reason = "the name \"" + config.node() + "\" belongs to the process at " + winner;
     LOG.error("{}: closing this node", reason);
     driver.stop(reason + "; this node is closed");
     abort();
@@ -653,7 +550,7 @@ public final class GossipNode implements AutoCloseable {
       if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
         LOG.warn(
             "{} did not finish its leave within {} ms; stopping, so peers may declare it dead",
-            config.name(),
+            config.node(),
             config.leaveTimeout().toMillis());
       }
     } catch (InterruptedException e) {
@@ -667,7 +564,7 @@ public final class GossipNode implements AutoCloseable {
           .drainAll()
           .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("{} leaves before its drain is acknowledged", config.name(), e);
+      LOG.debug("{} leaves before its drain is acknowledged", config.node(), e);
     }
   }
 
@@ -677,7 +574,7 @@ public final class GossipNode implements AutoCloseable {
    */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {
-      OwnedThreads.daemon("paceline-" + config.name() + "-closer", task).start();
+      OwnedThreads.daemon("paceline-" + config.node() + "-closer", task).start();
     } else {
       Interrupts.setAside(task);
     }

@@ -1,4 +1,4 @@
-package io.paceline.gossip;
+package io.paceline.gossip.embedded;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
@@ -9,7 +9,9 @@ import io.paceline.common.concurrent.Unloading;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.common.validation.Names;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -20,6 +22,7 @@ import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfConfig;
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.SeedProviders;
 import io.paceline.gossip.wire.Keyring;
@@ -42,13 +45,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The configuration of a {@link GossipNode}. Immutable. Start with a preset and override settings
- * as needed:
- *
- * <pre>{@code
- * GossipConfig config =
- *     GossipConfig.lan("web-1").bind("10.0.0.5", 7946).seeds("10.0.0.1").key(key).build();
- * }</pre>
+ * The configuration of a {@link DefaultGossipNode}: the settings of {@link GossipNode.Builder}, and
+ * those that only Paceline's own modules use. Immutable.
  */
 @AutoValue
 public abstract class GossipConfig {
@@ -62,16 +60,17 @@ public abstract class GossipConfig {
   GossipConfig() {}
 
   /**
-   * Returns a builder with the defaults: a one-member cluster on loopback, timed like {@link #lan}.
+   * Returns a builder with the defaults: a one-member cluster on loopback, with the {@code lan}
+   * profile.
    */
-  public static Builder builder(String name) {
+  public static Builder lan(String name) {
     return new AutoValue_GossipConfig.Builder()
-        .name(name)
+        .node(name)
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
-        .seeds(List.of())
+        .join(List.of())
         .seedProviders(List.of())
         .tags(Map.of())
-        .tuning(GossipTuning.lan().build())
+        .profile(GossipProfile.LAN)
         .leaveTimeout(Duration.ofSeconds(5))
         .keys(List.of())
         .encryption(Encryption.REQUIRE)
@@ -83,22 +82,9 @@ public abstract class GossipConfig {
         .serviceValidator(instance -> {});
   }
 
-  /**
-   * Returns a builder with the timing for a single datacenter, which Serf and Consul use by
-   * default.
-   */
-  public static Builder lan(String name) {
-    return builder(name);
-  }
-
-  /** Returns a builder with the timing for a cluster that spans datacenters. */
-  public static Builder wan(String name) {
-    return builder(name).tuning(GossipTuning.wan().build());
-  }
-
   /** Returns a builder with the timing for a single host, for development and tests. */
   public static Builder local(String name) {
-    return builder(name).tuning(GossipTuning.local().build());
+    return lan(name).profile(GossipProfile.LOCAL);
   }
 
   /** Returns a builder that is initialized with these settings. */
@@ -107,7 +93,7 @@ public abstract class GossipConfig {
   /**
    * Returns the node's name. It must be unique in the cluster; a duplicate causes a name conflict.
    */
-  public abstract String name();
+  public abstract String node();
 
   /** Returns the UDP and TCP address to listen on; port 0 selects a free port. */
   public abstract InetSocketAddress bind();
@@ -122,7 +108,7 @@ public abstract class GossipConfig {
   public abstract Optional<String> network();
 
   /** Returns the members to join through. Their names are resolved again while the node runs. */
-  public abstract List<String> seeds();
+  public abstract List<String> join();
 
   /** Returns the additional sources of seeds, which are queried repeatedly while the node runs. */
   public abstract List<SeedProvider> seedProviders();
@@ -131,7 +117,18 @@ public abstract class GossipConfig {
   public abstract Map<String, String> tags();
 
   /** Returns the timers and limits of failure detection and gossip. */
-  public abstract GossipTuning tuning();
+  public abstract SwimConfig swim();
+
+  /**
+   * Returns how often the cluster dials a failed member (Serf: ReconnectInterval). Default: 30 s.
+   */
+  abstract Optional<Duration> reconnectInterval();
+
+  /**
+   * Returns how long a member that has failed or left is remembered (Serf: ReconnectTimeout,
+   * TombstoneTimeout). Default: 24 hours, or three days for a failed member of Consul's LAN pool.
+   */
+  public abstract Optional<Duration> reconnectTimeout();
 
   /** Returns how long {@link GossipNode#close} waits for the drain, and then for the leave. */
   public abstract Duration leaveTimeout();
@@ -146,7 +143,7 @@ public abstract class GossipConfig {
   public abstract List<String> allow();
 
   /** Returns the label that separates this cluster from others on the network. */
-  public abstract Optional<String> label();
+  public abstract Optional<String> cluster();
 
   /** Returns whether outgoing messages are compressed. Peers accept both forms. */
   public abstract boolean compression();
@@ -157,7 +154,7 @@ public abstract class GossipConfig {
   /**
    * Returns the directory for state that survives a restart. If it is absent, nothing is stored.
    */
-  public abstract Optional<Path> dataDirectory();
+  public abstract Optional<Path> dataDir();
 
   /** Returns the datacenter whose Consul LAN pool the node joins. */
   public abstract Optional<String> consulLanPool();
@@ -172,8 +169,8 @@ public abstract class GossipConfig {
   /** Returns the settings as text. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
-    return "GossipConfig[name=%s, bind=%s, seeds=%s]"
-        .formatted(name(), DisplayText.of(bind()), seeds());
+    return "GossipConfig[node=%s, bind=%s, join=%s]"
+        .formatted(node(), DisplayText.of(bind()), join());
   }
 
   // ---- the settings of each layer ----
@@ -189,17 +186,14 @@ public abstract class GossipConfig {
 
   final SerfConfig serf() {
     SerfConfig preset =
-        consulLanPool().isPresent()
-            ? SerfConfig.consul(tuning().swim())
-            : SerfConfig.of(tuning().swim());
-    SerfConfig dialing =
-        tuning().reconnectInterval().map(preset::withReconnectInterval).orElse(preset);
-    return tuning().reconnectTimeout().map(dialing::withRetention).orElse(dialing);
+        consulLanPool().isPresent() ? SerfConfig.consul(swim()) : SerfConfig.of(swim());
+    SerfConfig dialing = reconnectInterval().map(preset::withReconnectInterval).orElse(preset);
+    return reconnectTimeout().map(dialing::withRetention).orElse(dialing);
   }
 
   final EngineConfig.Builder engine(
       PeerAddress address, boolean hasKeys, Map<String, String> linkTags) {
-    return EngineConfig.builder(name(), address, announced(tags(), linkTags), tuning().swim())
+    return EngineConfig.builder(node(), address, announced(tags(), linkTags), swim())
         .serf(serf())
         .allowList(allowList())
         .authenticated(hasKeys && encryption() == Encryption.REQUIRE);
@@ -208,13 +202,13 @@ public abstract class GossipConfig {
   final NettyDriver.Settings driver(Optional<Keyring> keyring) {
     WireOptions wire =
         new WireOptions(
-            label().orElse(""),
+            cluster().orElse(""),
             keyring.orElse(null),
             compression(),
             encryption() == Encryption.REQUIRE,
             encryption() != Encryption.ACCEPT);
     return new NettyDriver.Settings(
-        name(), bind(), wire, tuning().streamTimeout(), allowList(), providers());
+        node(), bind(), wire, swim().pushPull().streamTimeout(), allowList(), providers());
   }
 
   /**
@@ -227,7 +221,7 @@ public abstract class GossipConfig {
         new LinkedHashMap<>(
             consulLanPool()
                 .map(ConsulLanPool::new)
-                .map(pool -> pool.announced(name(), own))
+                .map(pool -> pool.announced(node(), own))
                 .orElse(own));
     all.putAll(linkTags);
     all.remove(CatalogProtocol.AGENT_TAG);
@@ -268,27 +262,28 @@ public abstract class GossipConfig {
   }
 
   final boolean hasSeeds() {
-    return !seeds().isEmpty() || !seedProviders().isEmpty();
+    return !join().isEmpty() || !seedProviders().isEmpty();
   }
 
   // ---- the rules ----
 
   private void check() {
-    Names.requireMember("node name", name());
+    Names.requireMember("node name", node());
     Arguments.resolved("bind address", bind());
-    seeds().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
+    join().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
     requireTags(tags());
 
-    label().ifPresent(GossipConfig::requireLabel);
+    cluster().ifPresent(GossipConfig::requireLabel);
     Arguments.notNegative("leave timeout", leaveTimeout());
+    reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
     advertise().ifPresent(this::requireAdvertisable);
     requireNoZone(advertise().orElse(bind()).getAddress());
     security().requireEncryption(bind());
     seedProviders().forEach(this::requireSeparable);
     announced(tags(), Map.of()); // validates them together with the added tags
-    if (consulLanPool().isPresent() && label().isPresent()) {
+    if (consulLanPool().isPresent() && cluster().isPresent()) {
       throw new IllegalArgumentException(
-          "Consul's pool does not support a label: " + label().get());
+          "Consul's pool does not support a label: " + cluster().get());
     }
   }
 
@@ -298,7 +293,8 @@ public abstract class GossipConfig {
    */
   private void requireSeparable(SeedProvider provider) {
     boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
-    boolean separate = encrypted || label().isPresent() || bind().getAddress().isLoopbackAddress();
+    boolean separate =
+        encrypted || cluster().isPresent() || bind().getAddress().isLoopbackAddress();
     if (provider.listsOtherClusters() && !separate) {
       throw new IllegalArgumentException(
           "seed "
@@ -375,7 +371,7 @@ public abstract class GossipConfig {
     if (!bound.isLoopbackAddress() || advertise().isPresent()) {
       return;
     }
-    for (String seed : seeds()) {
+    for (String seed : join()) {
       if (isOnAnotherHost(HostAndPort.parse(seed, DEFAULT_PORT).host())) {
         throw new IllegalArgumentException(
             "seed "
@@ -383,8 +379,8 @@ public abstract class GossipConfig {
                 + " is on another host, but the node is bound to "
                 + DisplayText.of(bound)
                 + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
-                + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With a"
-                + " GossipConfig, add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
+                + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With"
+                + " GossipNode.builder(), add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
       }
     }
   }
@@ -412,7 +408,7 @@ public abstract class GossipConfig {
     Builder() {}
 
     /** Replaces the name passed to the preset. */
-    public abstract Builder name(String value);
+    public abstract Builder node(String value);
 
     /** Sets the address to listen on. Default: port 7946 on loopback. */
     public abstract Builder bind(InetSocketAddress value);
@@ -444,15 +440,15 @@ public abstract class GossipConfig {
      * Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. Default: none, so the
      * node starts a cluster of its own.
      */
-    public abstract Builder seeds(List<String> value);
+    public abstract Builder join(List<String> value);
 
     /** Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. */
-    public Builder seeds(String... value) {
-      return seeds(List.of(value));
+    public Builder join(String... value) {
+      return join(List.of(value));
     }
 
     /**
-     * Replaces the seed providers, whose seeds are used in addition to {@link #seeds}. Default:
+     * Replaces the seed providers, whose seeds are used in addition to {@link #join}. Default:
      * none.
      */
     public abstract Builder seedProviders(List<SeedProvider> value);
@@ -467,8 +463,44 @@ public abstract class GossipConfig {
       return tags(tags);
     }
 
-    /** Sets the timing of failure detection and gossip. Default: the preset's timing. */
-    public abstract Builder tuning(GossipTuning value);
+    /**
+     * Sets the timing to one of memberlist's presets. {@code LOCAL} has a stream timeout of 10 s
+     * instead of 1 s, which a starting JVM on a busy host exceeds during its first join.
+     */
+    public Builder profile(GossipProfile profile) {
+      return swim(
+          switch (profile) {
+            case LAN -> SwimConfig.lan();
+            case WAN -> SwimConfig.wideArea();
+            case LOCAL ->
+                SwimConfig.local()
+                    .withPushPull(
+                        new SwimConfig.PushPull(Duration.ofSeconds(15), Duration.ofSeconds(10)));
+          });
+    }
+
+    /** Replaces all timers of the profile, for tests. */
+    public abstract Builder swim(SwimConfig value);
+
+    /** Replaces the profile's probe interval and timeout, for tests. */
+    public Builder probe(Duration interval, Duration timeout) {
+      SwimConfig.Probe old = swim().probe();
+      return swim(
+          swim()
+              .withProbe(
+                  new SwimConfig.Probe(
+                      interval,
+                      timeout,
+                      old.indirectChecks(),
+                      old.tcpFallback(),
+                      old.healthMultiplierMax())));
+    }
+
+    /** Sets how often the cluster dials a failed member, for tests. */
+    public abstract Builder reconnectInterval(Duration value);
+
+    /** Sets {@link GossipConfig#reconnectTimeout()}. */
+    public abstract Builder reconnectTimeout(Duration value);
 
     /** Sets a single AES key of 16, 24 or 32 bytes. The array is copied. */
     public Builder key(byte[] value) {
@@ -489,7 +521,7 @@ public abstract class GossipConfig {
      * @throws IllegalArgumentException if the text has neither form. The message does not quote the
      *     text
      */
-    public Builder keyring(String text) {
+    public Builder key(String text) {
       return keys(KeyringFile.parse(text).keys());
     }
 
@@ -512,8 +544,8 @@ public abstract class GossipConfig {
     public abstract Builder allowUnencrypted(boolean value);
 
     /** Sets the label that keeps clusters on a shared network apart. Default: none. */
-    public Builder label(String value) {
-      return label(Arguments.unlessEmpty("label", value));
+    public Builder cluster(String value) {
+      return cluster(Arguments.unlessEmpty("label", value));
     }
 
     /** Sets whether to compress outgoing messages. Default: true, as in memberlist. */
@@ -531,7 +563,7 @@ public abstract class GossipConfig {
      * Sets the directory for state that survives a restart. It is created if necessary. Default:
      * none.
      */
-    public abstract Builder dataDirectory(Path value);
+    public abstract Builder dataDir(Path value);
 
     /**
      * Makes the node a client in Consul's LAN pool. The servers then register it in their catalog,
@@ -569,7 +601,7 @@ public abstract class GossipConfig {
      *     names them
      */
     public GossipConfig build() {
-      seeds(List.copyOf(seeds()));
+      join(List.copyOf(join()));
       seedProviders(List.copyOf(seedProviders()));
       tags(OrderedMap.copyOf(tags()));
       keys(List.copyOf(keys()));
@@ -579,9 +611,9 @@ public abstract class GossipConfig {
       return config;
     }
 
-    abstract Builder label(Optional<String> value);
+    abstract Builder cluster(Optional<String> value);
 
-    abstract List<String> seeds();
+    abstract List<String> join();
 
     abstract List<SeedProvider> seedProviders();
 
@@ -590,6 +622,8 @@ public abstract class GossipConfig {
     abstract List<Bytes> keys();
 
     abstract List<String> allow();
+
+    abstract SwimConfig swim();
 
     abstract GossipConfig autoBuild();
   }

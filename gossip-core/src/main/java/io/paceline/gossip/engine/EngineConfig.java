@@ -26,7 +26,7 @@ public abstract class EngineConfig {
         .swim(swim)
         .serf(SerfConfig.of(swim))
         .catalog(ReplicationConfig.DEFAULT)
-        .allowList(address -> true)
+        .allowList(ip -> true)
         .authenticated(false)
         .lastEpoch(0)
         .startTime(Instant.EPOCH);

@@ -3,7 +3,6 @@ package io.paceline.gossip.node;
 import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.LocalRegistry;
@@ -66,10 +65,6 @@ public final class NodeCatalog implements AutoCloseable {
 
   public ServiceCatalog front() {
     return front;
-  }
-
-  public ServiceChooser.Builder chooser(String service) {
-    return ServiceChooser.builder(front, service);
   }
 
   public RoundTrips roundTrips(String member) {

@@ -1,12 +1,12 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.common.ratelimit.TokenBucket;
-import io.paceline.gossip.cluster.SuspicionEvent.Kind;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
+import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

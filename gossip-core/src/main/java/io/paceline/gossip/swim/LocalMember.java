@@ -1,7 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;

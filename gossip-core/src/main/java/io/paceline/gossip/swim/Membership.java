@@ -1,13 +1,13 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.common.ratelimit.TokenBucket;
-import io.paceline.gossip.cluster.SuspicionEvent.Kind;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

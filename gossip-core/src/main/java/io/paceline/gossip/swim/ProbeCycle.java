@@ -1,7 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.common.ratelimit.TokenBucket;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;

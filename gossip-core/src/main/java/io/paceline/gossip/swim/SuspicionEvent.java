@@ -1,4 +1,4 @@
-package io.paceline.gossip.cluster;
+package io.paceline.gossip.swim;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;

@@ -1,6 +1,5 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.cluster.SuspicionEvent;
 import java.time.Instant;
 
 /**

@@ -143,7 +143,7 @@ public record SwimConfig(
   /**
    * Returns the preset for a cluster that spans datacenters, with longer intervals and timeouts.
    */
-  public static SwimConfig wan() {
+  public static SwimConfig wideArea() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(5), Duration.ofSeconds(3), 3, true, 8),
         new Suspicion(6, 6),
@@ -177,6 +177,11 @@ public record SwimConfig(
   /** Returns a copy with the given gossip settings. */
   public SwimConfig withGossip(Gossip value) {
     return new SwimConfig(probe, suspicion, value, pushPull, admission, mechanisms);
+  }
+
+  /** Returns a copy with the given push/pull settings. */
+  public SwimConfig withPushPull(PushPull value) {
+    return new SwimConfig(probe, suspicion, gossip, value, admission, mechanisms);
   }
 
   /** Returns a copy with the given admission settings. */

@@ -1,11 +1,15 @@
-package io.paceline.gossip;
+package io.paceline.gossip.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Promise;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +38,7 @@ final class GossipConfigTest {
             .key(new byte[16])
             .encryption(Encryption.ACCEPT)
             .allow(List.of("127.0.0.0/8"))
-            .label("x")
+            .cluster("x")
             .build();
     assertThat(changed.toBuilder().build()).isEqualTo(changed);
   }
@@ -99,7 +103,7 @@ final class GossipConfigTest {
     assertThat(announced.get("build")).startsWith("1.14.11");
     String id = String.valueOf(announced.get("id"));
     assertThat(UUID.fromString(id)).hasToString(id);
-    assertThat(config.toBuilder().name("b").build().announced(Map.of(), Map.of()).get("id"))
+    assertThat(config.toBuilder().node("b").build().announced(Map.of(), Map.of()).get("id"))
         .isNotEqualTo(id);
     assertThat(config.announced(Map.of(), Map.of()).get("id")).as("after a restart").isEqualTo(id);
     assertThat(config.toBuilder().build()).isEqualTo(config);
@@ -117,7 +121,7 @@ final class GossipConfigTest {
     assertRefused(config.tags(Map.of("ap", "a")), "ap=a", "must be empty");
     assertRefused(config.tags(Map.of("id", "7")), "id=7", "UUID");
     assertRefused(config.tags(Map.of("build", "new")), "build=new", "version");
-    assertRefused(config.tags(Map.of()).label("x"), "does not support a label", "x");
+    assertRefused(config.tags(Map.of()).cluster("x"), "does not support a label", "x");
   }
 
   @Test
@@ -151,15 +155,43 @@ final class GossipConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "a:0", "10.0.0.0/8"})
   void rejects_a_malformed_seed_and_quotes_it(String seed) {
-    assertRefused(GossipConfig.lan("a").seeds(seed), "\"" + seed + "\"");
+    assertRefused(GossipConfig.lan("a").join(seed), "\"" + seed + "\"");
   }
 
   @Test
   void node_on_loopback_rejects_a_seed_on_another_host_and_says_what_to_bind_to() {
-    GossipConfig config = GossipConfig.local("n1").bind("127.0.0.1", 0).seeds("192.0.2.1").build();
-    assertThatThrownBy(() -> GossipNode.start(config))
+    GossipConfig config = GossipConfig.local("n1").bind("127.0.0.1", 0).join("192.0.2.1").build();
+    assertThatThrownBy(() -> DefaultGossipNode.start(config))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("192.0.2.1")
         .hasMessageContaining(".bind(\"0.0.0.0\", 7946)");
+  }
+
+  @Test
+  void the_profile_reaches_the_engine() {
+    GossipConfig config = GossipConfig.lan("a").profile(GossipProfile.WAN).build();
+    assertThat(config.engine(PeerAddress.of(config.bind()), false, Map.of()).build().swim())
+        .isEqualTo(SwimConfig.wideArea());
+  }
+
+  @Test
+  void reconnect_timeout_applies_to_members_that_failed_and_to_those_that_left() {
+    GossipConfig config = GossipConfig.lan("a").reconnectTimeout(Duration.ofSeconds(90)).build();
+    assertThat(config.serf().memory().reconnectTimeout()).hasSeconds(90);
+    assertThat(config.serf().memory().tombstoneTimeout()).hasSeconds(90);
+  }
+
+  @Test
+  void reconnect_interval_is_that_of_serf_unless_it_is_set() {
+    GossipConfig.Builder config = GossipConfig.lan("a");
+    assertThat(config.build().serf().memory().reconnectInterval()).hasSeconds(30);
+    config.reconnectInterval(Duration.ofSeconds(2));
+    assertThat(config.build().serf().memory().reconnectInterval()).hasSeconds(2);
+  }
+
+  @Test
+  void the_local_profile_allows_a_join_as_much_time_as_the_lan_profile() {
+    assertThat(GossipConfig.local("a").build().swim().pushPull().streamTimeout())
+        .isEqualTo(SwimConfig.lan().pushPull().streamTimeout());
   }
 }

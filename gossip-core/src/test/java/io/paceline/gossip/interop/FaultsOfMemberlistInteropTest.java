@@ -79,7 +79,7 @@ final class FaultsOfMemberlistInteropTest {
     static Trio start(MixedCluster cluster) throws IOException {
       SerfAgent agent = cluster.agent("agent");
       SerfAgent victim = cluster.agent("victim");
-      GossipNode node = cluster.node("node", config -> config.seeds(agent.seed()));
+      GossipNode node = cluster.node("node", config -> config.join(agent.seed()));
       victim.join(agent.seed());
       awaitStatus(node, "victim", MemberStatus.ALIVE);
       agent.awaitStatus("victim", "alive");
@@ -116,7 +116,7 @@ final class FaultsOfMemberlistInteropTest {
       SerfAgent newAgent = cluster.agent("new");
       SerfAgent oldAgent = old.agent("old");
       oldAgent.join(newAgent.seed());
-      GossipNode node = cluster.node("node", config -> config.seeds(newAgent.seed()));
+      GossipNode node = cluster.node("node", config -> config.join(newAgent.seed()));
       oldAgent.awaitStatus("node", "alive");
       awaitStatus(node, "old", MemberStatus.ALIVE);
 
@@ -206,7 +206,7 @@ final class FaultsOfMemberlistInteropTest {
       throws Exception {
     try (MixedCluster cluster = new MixedCluster(serf, folder)) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode node = cluster.node("node", config -> config.seeds(agent.seed()));
+      GossipNode node = cluster.node("node", config -> config.join(agent.seed()));
       awaitStatus(node, "agent", MemberStatus.ALIVE);
       for (int parts : List.of(2, 127, 128, 200, 255)) {
         List<Message> before = Collections.nCopies(parts - 1, new Nack(7));

@@ -4,9 +4,9 @@ import static io.paceline.gossip.interop.MixedCluster.awaitStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
@@ -66,15 +66,15 @@ final class Ipv6InteropTest {
     return agent;
   }
 
-  private GossipNode node(String name, String ip, UnaryOperator<GossipConfig.Builder> configure)
-      throws IOException {
+  private DefaultGossipNode node(
+      String name, String ip, UnaryOperator<GossipConfig.Builder> configure) throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 0);
-    GossipNode node = GossipNode.start(configure.apply(config).build());
+    DefaultGossipNode node = DefaultGossipNode.start(configure.apply(config).build());
     ends.add(node::abort);
     return node;
   }
 
-  private static String seed(String ip, GossipNode node) {
+  private static String seed(String ip, DefaultGossipNode node) {
     return ip + ":" + node.address().getPort();
   }
 
@@ -82,7 +82,7 @@ final class Ipv6InteropTest {
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void paceline_and_serf_join_each_other_over_ipv6(RealProgram serf) throws Exception {
     SerfAgent first = agent(serf, "first", "[::1]");
-    GossipNode node = node("node", "::1", config -> config.seeds(first.seed()));
+    DefaultGossipNode node = node("node", "::1", config -> config.join(first.seed()));
     awaitStatus(node, "first", MemberStatus.ALIVE);
     first.awaitStatus("node", "alive");
     assertThat(PeerAddress.of(node.member("first").orElseThrow().address()))
@@ -112,12 +112,13 @@ final class Ipv6InteropTest {
     SerfAgent v4 = agent(serf, "serf4", "[::]", key, "-advertise=127.0.0.1:PORT");
     String seed = v4.seed().replace("[::]", "127.0.0.1");
     SerfAgent v6 = agent(serf, "serf6", "[::]", key, "-advertise=[::1]:PORT", "-join=" + seed);
-    GossipNode four = node("node4", "::", c -> c.key(KEY).advertise("127.0.0.1", 0).seeds(seed));
-    GossipNode six =
+    DefaultGossipNode four =
+        node("node4", "::", c -> c.key(KEY).advertise("127.0.0.1", 0).join(seed));
+    DefaultGossipNode six =
         node(
             "node6",
             "::",
-            c -> c.key(KEY).advertise("::1", 0).seeds(v6.seed().replace("[::]", "[::1]")));
+            c -> c.key(KEY).advertise("::1", 0).join(v6.seed().replace("[::]", "[::1]")));
 
     List<String> names = List.of("serf4", "serf6", "node4", "node6");
     for (String name : names) {
@@ -131,7 +132,7 @@ final class Ipv6InteropTest {
     assertThat(PeerAddress.of(six.member("serf4").orElseThrow().address())).hasToString(seed);
     // each has probed each of the others directly
     await().until(() -> rtts(four) == 3 && rtts(six) == 3);
-    for (GossipNode node : List.of(four, six)) {
+    for (DefaultGossipNode node : List.of(four, six)) {
       assertThat(count(node, "faults", "member advertises an address that it does not send from"))
           .as("of the other family")
           .isZero();
@@ -141,11 +142,11 @@ final class Ipv6InteropTest {
   }
 
   /** How many others it has the coordinates of, which come with direct acks only. */
-  private static int rtts(GossipNode node) {
+  private static int rtts(DefaultGossipNode node) {
     return node.coordinates().join().size() - 1;
   }
 
-  private static long count(GossipNode node, String name, String... tag) {
+  private static long count(DefaultGossipNode node, String name, String... tag) {
     return node.metrics().join().stream()
         .filter(metric -> metric.name().equals("paceline.gossip." + name))
         .filter(metric -> tag.length == 0 || metric.tags().containsValue(tag[0]))

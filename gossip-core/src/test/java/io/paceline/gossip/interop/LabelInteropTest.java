@@ -5,10 +5,11 @@ import static io.paceline.gossip.interop.MixedCluster.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -50,8 +51,8 @@ final class LabelInteropTest {
   }
 
   private GossipNode node(String ip, String label, boolean encrypted) throws IOException {
-    GossipConfig.Builder config = GossipConfig.local("node").bind(ip, 7946).label(label);
-    GossipNode node = GossipNode.start((encrypted ? config.key(KEY) : config).build());
+    GossipConfig.Builder config = GossipConfig.local("node").bind(ip, 7946).cluster(label);
+    GossipNode node = DefaultGossipNode.start((encrypted ? config.key(KEY) : config).build());
     ends.add(node::abort);
     return node;
   }

@@ -2,10 +2,11 @@ package io.paceline.gossip.interop;
 
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,19 +40,20 @@ final class MixedCluster implements AutoCloseable {
     return agent;
   }
 
-  GossipNode node(String name) throws IOException {
+  DefaultGossipNode node(String name) throws IOException {
     return node(name, config -> config);
   }
 
-  GossipNode node(String name, UnaryOperator<GossipConfig.Builder> configure) throws IOException {
+  DefaultGossipNode node(String name, UnaryOperator<GossipConfig.Builder> configure)
+      throws IOException {
     return nodeAt(net.nextIp(), name, configure);
   }
 
   /** A node at an address that was another's before. */
-  GossipNode nodeAt(String ip, String name, UnaryOperator<GossipConfig.Builder> configure)
+  DefaultGossipNode nodeAt(String ip, String name, UnaryOperator<GossipConfig.Builder> configure)
       throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 7946);
-    GossipNode node = GossipNode.start(configure.apply(config).build());
+    DefaultGossipNode node = DefaultGossipNode.start(configure.apply(config).build());
     ends.add(node::abort);
     return node;
   }

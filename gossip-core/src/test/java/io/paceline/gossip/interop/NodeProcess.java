@@ -2,8 +2,9 @@ package io.paceline.gossip.interop;
 
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +41,10 @@ final class NodeProcess implements AutoCloseable {
   /** Runs a node until the process is killed: {@code NAME IP SEED}. */
   public static void main(String[] arguments) throws Exception {
     GossipNode node =
-        GossipNode.start(
+        DefaultGossipNode.start(
             GossipConfig.local(arguments[0])
                 .bind(arguments[1], 7946)
-                .seeds(arguments[2])
+                .join(arguments[2])
                 .tag("kind", "process")
                 .build());
     Thread.currentThread().join(); // until it is killed

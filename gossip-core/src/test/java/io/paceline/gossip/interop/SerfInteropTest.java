@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,8 @@ final class SerfInteropTest {
   void paceline_joins_serf_and_is_shown_alive_with_its_tags(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent", "-tag", "role=db");
-      GossipNode node = cluster.node("node", config -> config.tag("role", "web").tag("dc", "dc1"));
+      DefaultGossipNode node =
+          cluster.node("node", config -> config.tag("role", "web").tag("dc", "dc1"));
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
       assertThat(node.catalog().ready()).succeedsWithin(Duration.ofSeconds(20)); // Serf has none
@@ -71,7 +72,7 @@ final class SerfInteropTest {
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void serf_joins_paceline(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
-      GossipNode node = cluster.node("node", config -> config.tag("role", "web"));
+      DefaultGossipNode node = cluster.node("node", config -> config.tag("role", "web"));
       SerfAgent agent = cluster.agent("agent", "-tag", "role=db");
 
       agent.join(MixedCluster.seed(node));
@@ -88,7 +89,7 @@ final class SerfInteropTest {
   void a_killed_serf_agent_is_marked_failed(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode node = cluster.node("node");
+      DefaultGossipNode node = cluster.node("node");
       node.join(List.of(agent.seed())).join();
       awaitStatus(node, "agent", MemberStatus.ALIVE);
 
@@ -107,7 +108,7 @@ final class SerfInteropTest {
       throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent seed = cluster.agent("seed");
-      GossipNode node = cluster.node("node", config -> config.seeds(seed.seed()));
+      DefaultGossipNode node = cluster.node("node", config -> config.join(seed.seed()));
       awaitStatus(node, "seed", MemberStatus.ALIVE);
       seed.kill();
       awaitStatus(node, "seed", MemberStatus.FAILED);
@@ -122,7 +123,7 @@ final class SerfInteropTest {
   void serf_marks_a_node_failed_that_stops_without_leaving(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode node = cluster.node("node");
+      DefaultGossipNode node = cluster.node("node");
       node.join(List.of(agent.seed())).join();
       agent.awaitStatus("node", "alive");
 
@@ -137,8 +138,8 @@ final class SerfInteropTest {
   void serf_marks_a_killed_jvm_failed_that_its_watchers_report(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode one = cluster.node("one", config -> config.agent(true).seeds(agent.seed()));
-      GossipNode two = cluster.node("two", config -> config.agent(true).seeds(agent.seed()));
+      DefaultGossipNode one = cluster.node("one", config -> config.agent(true).join(agent.seed()));
+      DefaultGossipNode two = cluster.node("two", config -> config.agent(true).join(agent.seed()));
       NodeProcess node = cluster.process("node", agent.seed());
       agent.awaitStatus("node", "alive");
       assertThat(agent.member("node").orElseThrow().tags()).containsEntry("kind", "process");
@@ -165,8 +166,8 @@ final class SerfInteropTest {
       SerfAgent stays = cluster.agent("stays");
       SerfAgent leaves = cluster.agent("leaves");
       leaves.join(stays.seed());
-      GossipNode node = cluster.node("node");
-      GossipNode leaving = cluster.node("leaving");
+      DefaultGossipNode node = cluster.node("node");
+      DefaultGossipNode leaving = cluster.node("leaving");
       node.join(List.of(stays.seed())).join();
       leaving.join(List.of(stays.seed())).join();
       leaves.awaitStatus("leaving", "alive");
@@ -194,12 +195,12 @@ final class SerfInteropTest {
       SerfAgent stays = cluster.agent("agent-1");
       SerfAgent killed = cluster.agent("agent-2");
       SerfAgent leaves = cluster.agent("agent-3");
-      GossipNode nodeStays = cluster.node("node-1");
-      GossipNode nodeKilled = cluster.node("node-2");
-      GossipNode nodeLeaves = cluster.node("node-3");
+      DefaultGossipNode nodeStays = cluster.node("node-1");
+      DefaultGossipNode nodeKilled = cluster.node("node-2");
+      DefaultGossipNode nodeLeaves = cluster.node("node-3");
       killed.join(stays.seed());
       leaves.join(stays.seed());
-      for (GossipNode node : List.of(nodeStays, nodeKilled, nodeLeaves)) {
+      for (DefaultGossipNode node : List.of(nodeStays, nodeKilled, nodeLeaves)) {
         node.join(List.of(stays.seed())).join();
       }
       awaitAll(stays, nodeStays, "alive");
@@ -223,14 +224,15 @@ final class SerfInteropTest {
     }
   }
 
-  private static void awaitAll(SerfAgent agent, GossipNode node, String status) {
+  private static void awaitAll(SerfAgent agent, DefaultGossipNode node, String status) {
     for (int i = 1; i <= 3; i++) {
       expect(agent, node, "agent-" + i, status);
       expect(agent, node, "node-" + i, status);
     }
   }
 
-  private static void expect(SerfAgent agent, GossipNode node, String member, String status) {
+  private static void expect(
+      SerfAgent agent, DefaultGossipNode node, String member, String status) {
     agent.awaitStatus(member, status);
     awaitStatus(node, member, MemberStatus.valueOf(status.toUpperCase(java.util.Locale.ROOT)));
   }
@@ -245,8 +247,8 @@ final class SerfInteropTest {
       SerfAgent agent = cluster.agent("agent", "-encrypt=" + base64);
       SerfAgent second = cluster.agent("second", "-encrypt=" + base64);
       second.join(agent.seed());
-      GossipNode node = cluster.node("node", config -> config.key(key).tag("role", "web"));
-      GossipNode open = cluster.node("open");
+      DefaultGossipNode node = cluster.node("node", config -> config.key(key).tag("role", "web"));
+      DefaultGossipNode open = cluster.node("open");
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
       assertThat(open.join(List.of(agent.seed()))).failsWithin(PATIENCE);
@@ -270,7 +272,7 @@ final class SerfInteropTest {
     try (MixedCluster cluster = cluster(serf);
         Events events = new Events()) {
       SerfAgent agent = cluster.agent("agent");
-      GossipNode node = cluster.node("node");
+      DefaultGossipNode node = cluster.node("node");
       node.join(List.of(agent.seed())).join();
       agent.awaitStatus("node", "alive");
       node.listen(events, events.executor);
@@ -312,7 +314,7 @@ final class SerfInteropTest {
   void changed_tags_are_seen_in_both_implementations(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent", "-tag", "role=db");
-      GossipNode node = cluster.node("node", config -> config.tag("role", "web"));
+      DefaultGossipNode node = cluster.node("node", config -> config.tag("role", "web"));
       node.join(List.of(agent.seed())).join();
       agent.awaitStatus("node", "alive");
 
@@ -331,7 +333,7 @@ final class SerfInteropTest {
       throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent first = cluster.agent("twin");
-      GossipNode second = cluster.node("twin", config -> config.seeds(first.seed()));
+      DefaultGossipNode second = cluster.node("twin", config -> config.join(first.seed()));
 
       await().until(() -> !first.isRunning());
 

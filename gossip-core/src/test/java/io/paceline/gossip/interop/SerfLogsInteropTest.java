@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class SerfLogsInteropTest {
   }
 
   private static GossipConfig.Builder lan(GossipConfig.Builder config) {
-    return config.tuning(GossipTuning.lan().build());
+    return config.profile(GossipProfile.LAN);
   }
 
   /** Some agent has opened a periodic exchange of states with a node of ours. */

@@ -11,13 +11,13 @@ import com.google.gson.JsonObject;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.UserEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class SerfOperationsInteropTest {
   private MixedCluster cluster;
   private SerfAgent agent;
   private SerfAgent other;
-  private GossipNode node;
+  private DefaultGossipNode node;
   private RepeatedQueries queries;
 
   @BeforeParameterizedClassInvocation
@@ -107,8 +107,8 @@ final class SerfOperationsInteropTest {
   }
 
   /** Tries its seed until it answers. */
-  private GossipNode node(String name) throws IOException {
-    return cluster.node(name, config -> config.key(KEY).tag("role", "web").seeds(other.seed()));
+  private DefaultGossipNode node(String name) throws IOException {
+    return cluster.node(name, config -> config.key(KEY).tag("role", "web").join(other.seed()));
   }
 
   private Path eventsOf(String name) {
@@ -220,21 +220,21 @@ final class SerfOperationsInteropTest {
     String secondText = Base64.getEncoder().encodeToString(second);
 
     keys("-install=" + secondText, "");
-    KeyringReport listed = untilAllRespond(() -> node.keyring().list());
+    KeyringReport listed = untilAllRespond(() -> node.listKeys());
     assertThat(listed.keyCounts()).containsEntry(KEY_TEXT, 3).containsEntry(secondText, 3);
     assertThat(listed.primaryKeyCounts()).containsOnlyKeys(KEY_TEXT);
 
-    untilAllRespond(() -> node.keyring().use(second));
+    untilAllRespond(() -> node.useKey(second));
     SerfAgent.Output refused = agent.run("keys", "-remove=" + secondText);
     assertThat(refused.exitCode()).as("the key that encrypts stays").isEqualTo(1);
     keys("-remove=" + KEY_TEXT, "");
     assertThat(keys("-list", Pattern.quote(secondText) + " +\\[3/3]")).doesNotContain(KEY_TEXT);
 
-    untilAllRespond(() -> node.keyring().install(KEY));
+    untilAllRespond(() -> node.installKey(KEY));
     keys("-list", Pattern.quote(KEY_TEXT) + " +\\[3/3]");
     keys("-use=" + KEY_TEXT, "");
-    untilAllRespond(() -> node.keyring().remove(second));
-    assertThat(untilAllRespond(() -> node.keyring().list()).keyCounts()).containsOnlyKeys(KEY_TEXT);
+    untilAllRespond(() -> node.removeKey(second));
+    assertThat(untilAllRespond(() -> node.listKeys()).keyCounts()).containsOnlyKeys(KEY_TEXT);
   }
 
   /** Key operations are queries, and are safe to repeat. */
@@ -306,7 +306,7 @@ final class SerfOperationsInteropTest {
   @Test
   @Order(Integer.MAX_VALUE - 1)
   void the_later_member_loses_a_name_conflict_in_both_implementations() throws IOException {
-    GossipNode twin = node("agent");
+    DefaultGossipNode twin = node("agent");
     BlockingQueue<String> lost = new LinkedBlockingQueue<>();
     twin.listen(new NameLost(lost), executor);
     await().until(() -> !lost.isEmpty());

@@ -7,9 +7,8 @@ import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
 import io.paceline.testing.DelayingUdpProxy;
@@ -27,15 +26,14 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class EstimatedRoundTripsTest {
-  private static final GossipTuning EAGER =
-      GossipTuning.local().probe(Duration.ofMillis(400), Duration.ofMillis(350)).build();
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(350);
+  private static final Duration EAGER = Duration.ofMillis(400);
 
   /**
    * The far member's own probes would bypass the proxy. No coordinates fit a distance that is long
    * in one direction and short in the other: all three members would keep moving.
    */
-  private static final GossipTuning RARE =
-      GossipTuning.local().probe(Duration.ofHours(1), Duration.ofMillis(350)).build();
+  private static final Duration RARE = Duration.ofHours(1);
 
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();
@@ -93,25 +91,27 @@ final class EstimatedRoundTripsTest {
     // Far more than a busy machine adds to a round trip.
     DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(200));
     open.add(proxy);
-    GossipNode a = start(GossipConfig.local("a").bind("127.0.0.1", 0).tuning(EAGER));
-    GossipNode near = start(GossipConfig.local("near").bind("127.0.0.1", 0).tuning(EAGER));
-    GossipNode far =
+    DefaultGossipNode a =
+        start(GossipConfig.local("a").bind("127.0.0.1", 0).probe(EAGER, PROBE_TIMEOUT));
+    DefaultGossipNode near =
+        start(GossipConfig.local("near").bind("127.0.0.1", 0).probe(EAGER, PROBE_TIMEOUT));
+    DefaultGossipNode far =
         start(
             GossipConfig.local("far")
                 .bind(DelayingUdpProxy.END, proxy.port())
                 .advertise(DelayingUdpProxy.BEGIN, proxy.port())
-                .tuning(RARE));
+                .probe(RARE, PROBE_TIMEOUT));
     // If the near member joined first, the far one could end up exactly between the two others,
     // which is a local minimum of Vivaldi.
     joinAndRegister(far, a);
-    await().until(() -> a.roundTrips().seconds("far") > 0.1);
+    await().until(() -> a.roundTrips("a").seconds("far") > 0.1);
     joinAndRegister(near, a);
-    ServiceChooser web = a.chooser("web").near(true).build();
+    ServiceChooser web = ServiceChooser.builder(a.catalog(), "web").near(true).build();
 
     await().until(() -> a.catalog().lookup("web").entries().size() == 2);
     await().until(() -> nodes(web.selection().entries()).equals(List.of("near")));
 
-    RoundTrips roundTrips = a.roundTrips();
+    RoundTrips roundTrips = a.roundTrips("a");
     RoundTrips fromFar = a.roundTrips("far");
     // On a busy machine, delayed pings distort coordinates and can cause false failures.
     await()
@@ -143,13 +143,13 @@ final class EstimatedRoundTripsTest {
         "b", new Coordinate(Vector.of(b), 1, 0, 0));
   }
 
-  private static void joinAndRegister(GossipNode node, GossipNode seed) {
+  private static void joinAndRegister(DefaultGossipNode node, DefaultGossipNode seed) {
     node.join(List.of("127.0.0.1:" + seed.address().getPort())).join();
     node.registry().register(ServiceInstance.builder("web").port(80).build()).join();
   }
 
-  private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = GossipNode.start(config.build());
+  private DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
+    DefaultGossipNode node = DefaultGossipNode.start(config.build());
     open.add(node::abort);
     return node;
   }

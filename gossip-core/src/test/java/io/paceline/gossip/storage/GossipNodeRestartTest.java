@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.LoopbackNodes;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +35,7 @@ final class GossipNodeRestartTest {
   void an_agent_with_a_data_directory_rejoins_with_its_services_after_a_crash(@TempDir Path folder)
       throws IOException {
     GossipNode a = nodes.start(config("a"));
-    GossipConfig.Builder remembering = config("b").agent(true).dataDirectory(folder.resolve("b"));
+    GossipConfig.Builder remembering = config("b").agent(true).dataDir(folder.resolve("b"));
     GossipNode first = nodes.start(remembering, a);
     first.registry().register(ServiceInstance.builder("web").port(80).build()).join();
     awaitInstances(a, "web", "b/web");
@@ -62,7 +62,7 @@ final class GossipNodeRestartTest {
   @Test
   void a_newly_configured_key_takes_effect_though_another_one_is_stored(@TempDir Path folder)
       throws IOException {
-    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
+    GossipConfig.Builder remembering = config("b").dataDir(folder.resolve("b"));
     nodes.start(remembering.key(new byte[16])).abort();
     byte[] newKey = new byte[32];
     GossipNode a = nodes.start(config("a").key(newKey));
@@ -78,17 +78,17 @@ final class GossipNodeRestartTest {
     GossipNode a = nodes.start(config("a"));
     GossipNode retired = nodes.start(config("retired"));
     retired.abort();
-    GossipNode first = nodes.start(config("b").dataDirectory(folder), a);
+    GossipNode first = nodes.start(config("b").dataDir(folder), a);
     first.leave().orTimeout(30, TimeUnit.SECONDS).join();
     first.abort();
 
-    GossipNode single = nodes.start(config("b").dataDirectory(folder));
+    GossipNode single = nodes.start(config("b").dataDir(folder));
     assertThat(single.catalog().snapshot().freshness().isCurrent()).isTrue();
     assertThat(single.members()).hasSize(1);
     single.abort();
 
     String seed = "127.0.0.1:" + retired.address().getPort();
-    GossipNode again = nodes.start(config("b").dataDirectory(folder).seeds(List.of(seed)));
+    GossipNode again = nodes.start(config("b").dataDir(folder).join(List.of(seed)));
     awaitStatus(again, a, MemberStatus.ALIVE);
   }
 }

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Ping;

@@ -6,7 +6,6 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Message.ErrorMessage;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;

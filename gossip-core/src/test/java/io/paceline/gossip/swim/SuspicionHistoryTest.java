@@ -2,7 +2,6 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.cluster.SuspicionEvent;
 import org.junit.jupiter.api.Test;
 
 class SuspicionHistoryTest {

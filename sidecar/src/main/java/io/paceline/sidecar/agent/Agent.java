@@ -12,9 +12,9 @@ import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.NativeImage;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
@@ -103,8 +103,10 @@ public final class Agent implements AutoCloseable {
       paceline = options.paceline().prepare();
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
-      paceline.node().listen(new MemberLog(paceline.node()::suspicionHistory, left::countDown));
-      history = ServiceHistory.follow(paceline.node(), paceline.node().catalog());
+      paceline
+          .gossipNode()
+          .listen(new MemberLog(paceline.gossipNode()::suspicionHistory, left::countDown));
+      history = ServiceHistory.follow(paceline.gossipNode(), paceline.gossipNode().catalog());
       certificates = parts.add(new CertificateMonitor(options.files().certificates()));
       Optional<Path> data = options.get(Settings.DATA_DIR);
       Optional<DefinedServices> defined =
@@ -118,7 +120,7 @@ public final class Agent implements AutoCloseable {
       files = parts.add(new AgentFiles(options, defined));
       metricsApi =
           new MetricsApi(
-              paceline.node(),
+              paceline.gossipNode(),
               paceline.catalog(),
               paceline.wan()::isReady,
               this::otherMetrics,
@@ -181,7 +183,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private LivenessApi liveness() {
-    GossipNode node = paceline.node();
+    DefaultGossipNode node = paceline.gossipNode();
     LocalRegistry registry = (LocalRegistry) node.registry();
     // The engine's thread answers every read of a suspicion history.
     return new LivenessApi(
@@ -225,7 +227,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private HttpApi api(AgentOptions options, CheckedOptions checked, OwnerTokenApi owner) {
-    GossipNode node = paceline.node();
+    DefaultGossipNode node = paceline.gossipNode();
     String domain = checked.member().dns().orElseThrow().domain().replaceFirst("\\.$", "");
     DatacentersApi datacenters = new DatacentersApi(paceline.wan(), paceline.catalog());
     HttpApi.Builder api =
@@ -289,7 +291,7 @@ public final class Agent implements AutoCloseable {
 
   private List<Metric> otherMetrics() {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name(), files.problems().size()));
-    metrics.addAll(ServiceMetrics.of(paceline.node(), history, paceline.catalog()));
+    metrics.addAll(ServiceMetrics.of(paceline.gossipNode(), history, paceline.catalog()));
     metrics.addAll(certificates.metrics());
     metrics.addAll(pods.metrics());
     metrics.addAll(httpMetrics.of(httpFaults));
@@ -337,7 +339,7 @@ public final class Agent implements AutoCloseable {
             "another process has port {}, so members that join this host will not find this agent; if that process is a member, give --join localhost",
             GossipConfig.DEFAULT_PORT);
       }
-      PeerAddress address = PeerAddress.of(paceline.node().localMember().address());
+      PeerAddress address = PeerAddress.of(paceline.gossipNode().localMember().address());
       log.info(
           "no --join given; other agents find this one only with --join {} or 'paceline join {}'",
           address,
@@ -355,11 +357,11 @@ public final class Agent implements AutoCloseable {
   }
 
   public String name() {
-    return paceline.node().name();
+    return paceline.gossipNode().name();
   }
 
   public InetSocketAddress gossipAddress() {
-    return paceline.node().address();
+    return paceline.gossipNode().address();
   }
 
   public InetSocketAddress dnsAddress() {
@@ -393,7 +395,7 @@ public final class Agent implements AutoCloseable {
 
   /** The process that keeps the agent's name, if the agent ended for that reason. */
   public Optional<InetSocketAddress> nameConflictWinner() {
-    return paceline.node().nameConflictWinner();
+    return paceline.gossipNode().nameConflictWinner();
   }
 
   /**
@@ -442,7 +444,7 @@ public final class Agent implements AutoCloseable {
   public CompletableFuture<Void> announceRestart() {
     return api.handOverLeases()
         .thenCompose(
-            moved -> restartGrace.map(paceline.node()::announceRestart).orElse(Futures.DONE))
+            moved -> restartGrace.map(paceline.gossipNode()::announceRestart).orElse(Futures.DONE))
         .exceptionally(
             failure -> {
               log.warn("could not announce the restart; peers will not wait: {}", cause(failure));

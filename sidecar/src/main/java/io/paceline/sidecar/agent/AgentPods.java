@@ -30,7 +30,7 @@ final class AgentPods implements AutoCloseable {
    */
   void registerIn(Paceline paceline) {
     if (pods != null) {
-      pods.registerIn(paceline.node());
+      pods.registerIn(paceline.gossipNode());
       return;
     }
     Futures.logFailure(

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.cluster.SuspicionEvent;
-import io.paceline.gossip.cluster.SuspicionEvent.Kind;
+import io.paceline.gossip.swim.SuspicionEvent;
+import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import java.util.List;
 
 /**

@@ -6,9 +6,9 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
@@ -29,7 +29,7 @@ public final class OverviewApi {
    */
   private static final int CAUSES_MAX = 32;
 
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final CatalogFront catalog;
   private final ServiceHistory history;
   private final String dnsDomain;
@@ -44,7 +44,7 @@ public final class OverviewApi {
    * @param problems what is wrong with this agent itself, apart from its catalog and its gossip
    */
   public OverviewApi(
-      GossipNode node,
+      DefaultGossipNode node,
       ServiceCatalog catalog,
       ServiceHistory history,
       String dnsDomain,

@@ -4,7 +4,7 @@ import static io.paceline.sidecar.cli.AgentJson.text;
 
 import com.google.gson.JsonObject;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.sidecar.api.MemberDiagnosis;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -4,7 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Rights;
 import io.paceline.http.checks.CheckTargets;

@@ -7,8 +7,9 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.http.checks.CheckTargets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class DefinedServicesTest {
   void start() throws IOException {
     Files.writeString(
         files.resolve("web.yaml"), "{service: {name: web, port: 80, check: {id: up, ttl: 1h}}}");
-    node = GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).build());
+    node = DefaultGossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).build());
     registry = node.registry();
     ServiceDirectory directory = new ServiceDirectory(files, CheckTargets.THIS_HOST);
     defined = DefinedServices.start(directory, registry, Optional.empty());

@@ -3,9 +3,10 @@ package io.paceline.sidecar.agent;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.DelayingUdpProxy;
 import io.paceline.testing.Interop;
@@ -67,9 +68,8 @@ final class NearAnswersTest {
 
   /** Probes often, so that its coordinate converges quickly. */
   private void start(GossipConfig.Builder config, String seed, int port) throws IOException {
-    GossipTuning eager =
-        GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
-    GossipNode node = GossipNode.start(config.tuning(eager).seeds(seed).build());
+    config.profile(GossipProfile.LOCAL).probe(Duration.ofMillis(120), Duration.ofMillis(100));
+    GossipNode node = DefaultGossipNode.start(config.join(seed).build());
     opened((AutoCloseable) node::abort);
     node.registry().register(ServiceInstance.builder("web").port(port).build()).join();
   }

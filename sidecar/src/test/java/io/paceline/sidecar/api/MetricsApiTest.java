@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
 import io.paceline.http.routing.HttpCall;
@@ -41,7 +42,7 @@ class MetricsApiTest {
 
   @Test
   void consuls_path_has_json_unless_prometheus_asks() throws IOException {
-    try (GossipNode node = GossipNode.start(config(0).build())) {
+    try (GossipNode node = DefaultGossipNode.start(config(0).build())) {
       for (String accept : List.of("*/*", "text/plain", "application/json, text/plain, */*")) {
         assertThat(get(node, "/v1/agent/metrics", accept).body().utf8()).startsWith("{");
       }
@@ -60,7 +61,7 @@ class MetricsApiTest {
   }
 
   private static GossipNode node(int port, int seedPort) throws IOException {
-    return GossipNode.start(config(port).seeds("127.0.0.1:" + seedPort).build());
+    return DefaultGossipNode.start(config(port).join("127.0.0.1:" + seedPort).build());
   }
 
   private static int readiness(GossipNode node) {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Ping;
@@ -125,7 +125,7 @@ final class HeapLimitsIT {
   private void fillReplicas() throws IOException {
     for (int owner = 0; owner < 5; owner++) {
       String name = "owner-" + owner;
-      GossipNode peer = start(GossipConfig.local(name).keyring(keyring).seeds(agent.gossip()));
+      DefaultGossipNode peer = start(GossipConfig.local(name).key(keyring).join(agent.gossip()));
       offer(peer, 90);
       await()
           .atMost(PATIENCE)
@@ -263,18 +263,19 @@ final class HeapLimitsIT {
     }
   }
 
-  private GossipNode start(GossipConfig.Builder config) throws IOException {
+  private DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
     return start(config, DatacenterLinks.NONE);
   }
 
-  private GossipNode start(GossipConfig.Builder config, DatacenterLinks links) throws IOException {
-    GossipNode node = GossipNode.bind(config.bind("127.0.0.1", 0).build(), links);
+  private DefaultGossipNode start(GossipConfig.Builder config, DatacenterLinks links)
+      throws IOException {
+    DefaultGossipNode node = DefaultGossipNode.bind(config.bind("127.0.0.1", 0).build(), links);
     node.startGossip();
     held.add(node::abort);
     return node;
   }
 
-  private static void offer(GossipNode node, int services) {
+  private static void offer(DefaultGossipNode node, int services) {
     for (int i = 0; i < services; i++) {
       List<String> tags = new ArrayList<>(TAGS);
       tags.set(0, node.name() + i); // equal lists would be stored once

@@ -3,9 +3,10 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Setting;
@@ -51,7 +52,7 @@ class AgentOptionsTest {
     GossipConfig gossip = member.gossip().orElseThrow();
     AgentlessConfig consul = member.consul().orElseThrow();
     return List.of(
-        gossip.tuning(),
+        gossip.swim(),
         gossip.encryption(),
         gossip.tags(),
         member.dns(),
@@ -87,13 +88,13 @@ class AgentOptionsTest {
     GossipConfig config = options.member().gossip().orElseThrow();
     assertThat(PeerAddress.of(config.bind())).hasToString("127.0.0.1:7946");
     assertThat(PeerAddress.of(options.httpAddress())).hasToString("127.0.0.1:8500");
-    assertThat(config.tuning()).isEqualTo(GossipConfig.lan("n").build().tuning());
+    assertThat(config.swim()).isEqualTo(GossipConfig.lan("n").build().swim());
     assertThat(config.tags()).containsExactly(Map.entry("dc", "dc1"));
-    assertThat(config.name()).isNotEmpty();
-    assertThat(config.dataDirectory()).isEmpty();
+    assertThat(config.node()).isNotEmpty();
+    assertThat(config.dataDir()).isEmpty();
     assertThat(config.encryption()).isEqualTo(Encryption.REQUIRE);
     assertThat(config.allow()).isEmpty();
-    assertThat(config.label()).isEmpty();
+    assertThat(config.cluster()).isEmpty();
     assertThat(config.consulLanPool()).isEmpty();
   }
 
@@ -120,20 +121,20 @@ class AgentOptionsTest {
                 + " --tag role=x --dc east --data-dir d"
                 + " --allow-unencrypted --encryption accept"
                 + " --allow 10.0.0.0/8,::1 --allow 127.0.0.0/8 --cluster blue");
-    assertThat(config.name()).isEqualTo("n");
+    assertThat(config.node()).isEqualTo("n");
     assertThat(PeerAddress.of(config.bind())).hasToString("[::1]:1");
     assertThat(config.advertise())
         .map(PeerAddress::of)
         .map(PeerAddress::toString)
         .contains("10.0.0.1:2");
-    assertThat(config.seeds()).containsExactly("a", "b:3", "c");
+    assertThat(config.join()).containsExactly("a", "b:3", "c");
     assertThat(config.tags()).containsEntry("role", "x").containsEntry("dc", "east");
-    assertThat(config.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
-    assertThat(config.dataDirectory()).isPresent();
+    assertThat(config.swim()).isEqualTo(SwimConfig.wideArea());
+    assertThat(config.dataDir()).isPresent();
     assertThat(config.allowUnencrypted()).isTrue();
     assertThat(config.encryption()).isEqualTo(Encryption.ACCEPT);
     assertThat(config.allow()).hasToString("[10.0.0.0/8, ::1/128, 127.0.0.0/8]");
-    assertThat(config.label()).contains("blue");
+    assertThat(config.cluster()).contains("blue");
     assertThat(config("--consul-lan --dc east").consulLanPool()).contains("east");
   }
 

@@ -3,7 +3,8 @@ package io.paceline.sidecar.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
 import io.paceline.sidecar.cli.Agents;
@@ -39,9 +40,9 @@ class OptionSourcesTest {
         options.read(Map.of("PACELINE_NODE", "from-env", "PACELINE_DC", "from-env", "HOME", "/x"));
 
     GossipConfig gossip = options.member().gossip().orElseThrow();
-    assertThat(gossip.name()).isEqualTo("from-flag");
-    assertThat(gossip.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
-    assertThat(gossip.seeds()).containsExactly("10.0.0.1", "10.0.0.2:7947");
+    assertThat(gossip.node()).isEqualTo("from-flag");
+    assertThat(gossip.swim()).isEqualTo(SwimConfig.wideArea());
+    assertThat(gossip.join()).containsExactly("10.0.0.1", "10.0.0.2:7947");
     assertThat(gossip.tags()).isEqualTo(Map.of("role", "web", "zone", "a", "dc", "from-env"));
     assertThat(gossip.allowUnencrypted()).isTrue();
     assertThat(options.member().dns().orElseThrow().ttls().services()).containsOnlyKeys("web", "*");
@@ -63,7 +64,7 @@ class OptionSourcesTest {
     AgentOptions given = Agents.flags("--node", "a \"b\" \\ #c", "--tag", "x=y: [z], ${v}");
     Path printed = file(given.read(Map.of()).yaml("n"));
     GossipConfig read = gossip(Map.of(), "--config", printed.toString());
-    assertThat(read.name()).isEqualTo("a \"b\" \\ #c");
+    assertThat(read.node()).isEqualTo("a \"b\" \\ #c");
     assertThat(read.tags()).containsEntry("x", "y: [z], ${v}");
   }
 
@@ -71,23 +72,23 @@ class OptionSourcesTest {
   void a_value_in_the_environment_or_the_file_may_look_like_an_option() throws IOException {
     Path file = file("node: --dns\n");
     GossipConfig gossip = gossip(Map.of("PACELINE_CLUSTER", "-http"), "--config", file.toString());
-    assertThat(gossip.name()).isEqualTo("--dns");
-    assertThat(gossip.label()).contains("-http");
+    assertThat(gossip.node()).isEqualTo("--dns");
+    assertThat(gossip.cluster()).contains("-http");
   }
 
   @Test
   void list_of_one_source_replaces_that_of_another() throws IOException {
     String file = file("join: [a, b]\ncluster: \"\"\ntag: []\n").toString();
     Map<String, String> variable = Map.of("PACELINE_JOIN", "c,d");
-    assertThat(gossip(variable, "--config", file).seeds()).containsExactly("c", "d");
-    assertThat(gossip(variable, "--config", file, "--join", "e").seeds()).containsExactly("e");
+    assertThat(gossip(variable, "--config", file).join()).containsExactly("c", "d");
+    assertThat(gossip(variable, "--config", file, "--join", "e").join()).containsExactly("e");
   }
 
   @Test
   void file_may_be_named_by_the_environment_and_be_empty() throws IOException {
-    assertThat(gossip(Map.of("PACELINE_CONFIG", file("node: n\n").toString())).name())
+    assertThat(gossip(Map.of("PACELINE_CONFIG", file("node: n\n").toString())).node())
         .isEqualTo("n");
-    assertThat(gossip(Map.of("PACELINE_CONFIG", file("# nothing\n").toString())).seeds()).isEmpty();
+    assertThat(gossip(Map.of("PACELINE_CONFIG", file("# nothing\n").toString())).join()).isEmpty();
   }
 
   @Test
@@ -182,9 +183,9 @@ class OptionSourcesTest {
   void a_key_without_a_value_counts_as_not_set() throws IOException {
     String file = file("data-dir: ~\njoin:\ncluster: null\n").toString();
     GossipConfig gossip = gossip(Map.of(), "--config", file);
-    assertThat(gossip.dataDirectory()).isEmpty();
-    assertThat(gossip.seeds()).isEmpty();
-    assertThat(gossip.label()).isEmpty();
+    assertThat(gossip.dataDir()).isEmpty();
+    assertThat(gossip.join()).isEmpty();
+    assertThat(gossip.cluster()).isEmpty();
   }
 
   @Test

@@ -66,7 +66,8 @@ final class Convergence {
     }
     // The engine's thread publishes the members first, and then the catalog that goes with them.
     TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
-    Freshness freshness = observer.paceline().node().catalog().snapshot().freshness();
+    Freshness freshness =
+        observer.paceline().gossip().orElseThrow().catalog().snapshot().freshness();
     if (Cause.LOADING.explains(freshness)) {
       differences.add("the catalog of %s is %s".formatted(observer, freshness));
     }
@@ -121,7 +122,7 @@ final class Convergence {
 
   /** The instances of one node in the catalog of another, by their ids. */
   private static Map<String, ServiceInstance> instances(TestNode reader, TestNode owner) {
-    return reader.paceline().node().catalog().snapshot().services().stream()
+    return reader.paceline().gossip().orElseThrow().catalog().snapshot().services().stream()
         .flatMap(service -> service.entries().stream())
         .filter(entry -> entry.node().name().equals(owner.name()))
         .map(ServiceEntry::instance)
@@ -129,7 +130,7 @@ final class Convergence {
   }
 
   private Optional<Member> member(TestNode node) {
-    return observer.paceline().node().member(node.name());
+    return observer.paceline().gossip().orElseThrow().member(node.name());
   }
 
   private static String state(Member member) {

@@ -6,9 +6,9 @@ import com.sun.net.httpserver.HttpHandler;
 import io.paceline.Paceline;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.swim.SwimConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -49,16 +49,13 @@ public final class TestCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 5;
 
   /** A node on a busy host has 800 ms to refute a suspicion. */
-  private static final GossipTuning FAST =
-      GossipTuning.local()
-          .probe(Duration.ofMillis(200), Duration.ofMillis(100))
-          .suspicionMultiplier(4)
-          .suspicionTimeoutMaxMultiplier(2)
-          .gossipInterval(Duration.ofMillis(20))
-          .retransmitMultiplier(4)
-          .pushPullInterval(Duration.ofSeconds(1))
-          .reconnectInterval(Duration.ofMillis(100))
-          .build();
+  private static final SwimConfig FAST =
+      SwimConfig.local()
+          .withProbe(
+              new SwimConfig.Probe(Duration.ofMillis(200), Duration.ofMillis(100), 1, true, 8))
+          .withSuspicion(new SwimConfig.Suspicion(4, 2))
+          .withGossip(new SwimConfig.Gossip(Duration.ofMillis(20), 3, Duration.ofSeconds(15), 4))
+          .withPushPull(new SwimConfig.PushPull(Duration.ofSeconds(1), Duration.ofSeconds(10)));
 
   private final String label;
   private final TestNetwork network = new TestNetwork();
@@ -99,7 +96,8 @@ public final class TestCluster implements AutoCloseable {
       throw new IllegalArgumentException(
           application.name() + " was started without TestCluster.isolate(builder)");
     }
-    if (TestNode.driverOf(application).isClosed() || application.node().members().size() > 1) {
+    if (TestNode.driverOf(application).isClosed()
+        || application.gossip().orElseThrow().members().size() > 1) {
       throw new IllegalArgumentException(
           application.name() + " is closed, or is still in another cluster");
     }
@@ -115,11 +113,12 @@ public final class TestCluster implements AutoCloseable {
   private static GossipConfig.Builder confine(GossipConfig.Builder gossip, String label) {
     return gossip
         .bind(LOOPBACK, 0)
-        .seeds(List.of())
+        .join(List.of())
         .seedProviders(List.of())
         .keys(List.of())
-        .label(label)
-        .tuning(FAST);
+        .cluster(label)
+        .swim(FAST)
+        .reconnectInterval(Duration.ofMillis(100));
   }
 
   // ---- nodes ----
@@ -209,7 +208,7 @@ public final class TestCluster implements AutoCloseable {
                     ? Paceline.DEFAULT_DATACENTER
                     : nodes.get(0).paceline().datacenter())
             .shutdownHook(false)
-            .gossip(gossip -> confine(gossip, label).seeds(seeds()));
+            .gossip(gossip -> confine(gossip, label).join(seeds()));
     try {
       TestNode node = add(settings.apply(builder).prepare(), stub);
       node.paceline().activate(); // after the routing is set, so that no stream bypasses it
@@ -371,14 +370,15 @@ public final class TestCluster implements AutoCloseable {
 
   private void forgetPeers(TestNode survivor) {
     await(CONVERGENCE_TIMEOUT, () -> Convergence.differences(nodes, network));
-    peers(survivor).forEach(peer -> survivor.paceline().node().forceLeave(peer, true).join());
+    peers(survivor)
+        .forEach(peer -> survivor.paceline().gossip().orElseThrow().forceLeave(peer, true).join());
     await(
         CONVERGENCE_TIMEOUT,
         () -> peers(survivor).stream().map(peer -> survivor + " still lists " + peer).toList());
   }
 
   private static List<String> peers(TestNode node) {
-    return node.paceline().node().members().stream()
+    return node.paceline().gossip().orElseThrow().members().stream()
         .map(Member::name)
         .filter(name -> !name.equals(node.name()))
         .toList();

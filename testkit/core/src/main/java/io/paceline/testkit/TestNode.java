@@ -29,13 +29,14 @@ public final class TestNode {
   TestNode(Paceline paceline, @Nullable StubServer stub, TestNetwork network) {
     this.paceline = paceline;
     this.driver = driverOf(paceline);
-    this.address = PeerAddress.of(paceline.node().address());
+    this.address = PeerAddress.of(paceline.gossip().orElseThrow().address());
     this.stub = stub;
     driver.route(network.attach(address));
   }
 
   static NettyDriver driverOf(Paceline paceline) {
-    return ((GossipSource) CatalogFront.of(paceline.node().catalog()).source()).driver();
+    return ((GossipSource) CatalogFront.of(paceline.gossip().orElseThrow().catalog()).source())
+        .driver();
   }
 
   /** Returns the member's name. */
@@ -50,7 +51,8 @@ public final class TestNode {
 
   /** Returns whether the node has neither crashed nor left. A paused node counts as running. */
   public boolean isRunning() {
-    return !driver.isClosed() && paceline.node().localMember().status() == MemberStatus.ALIVE;
+    return !driver.isClosed()
+        && paceline.gossip().orElseThrow().localMember().status() == MemberStatus.ALIVE;
   }
 
   /**

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
@@ -153,8 +153,9 @@ class TestClusterTest {
   private static Paceline.Builder slow(Paceline.Builder builder) {
     return builder.gossip(
         gossip ->
-            gossip.tuning(
-                GossipTuning.local().probe(Duration.ofMinutes(10), Duration.ofMinutes(1)).build()));
+            gossip
+                .profile(GossipProfile.LOCAL)
+                .probe(Duration.ofMinutes(10), Duration.ofMinutes(1)));
   }
 
   @Test
@@ -163,8 +164,8 @@ class TestClusterTest {
     try (TestCluster other = new TestCluster()) {
       String seed = "127.0.0.1:" + other.start("there").address().port();
 
-      assertThat(here.paceline().node().join(List.of(seed))).failsWithin(PATIENCE);
-      assertThat(here.paceline().node().members()).hasSize(1);
+      assertThat(here.paceline().gossip().orElseThrow().join(List.of(seed))).failsWithin(PATIENCE);
+      assertThat(here.paceline().gossip().orElseThrow().members()).hasSize(1);
     }
   }
 
@@ -176,7 +177,9 @@ class TestClusterTest {
     try (TestCluster cluster = new TestCluster()) {
       TestNode paused = cluster.startStub("orders");
       TestNode cutOff = cluster.startStub("orders");
-      ports = List.of(stubOf(paused), stubOf(cutOff), paused.paceline().node().address());
+      ports =
+          List.of(
+              stubOf(paused), stubOf(cutOff), paused.paceline().gossip().orElseThrow().address());
       paused.pause();
       cluster.partition(cutOff);
       waiting = request(ports.get(0));
@@ -212,7 +215,7 @@ class TestClusterTest {
           assertThatIllegalArgumentException().isThrownBy(() -> TestCluster.around(application));
           cluster.partition(cluster.application());
         }
-        assertThat(application.node().members()).hasSize(1);
+        assertThat(application.gossip().orElseThrow().members()).hasSize(1);
         assertThat(application.catalog().lookup("orders").isAbsent()).isTrue();
       }
     } finally {
@@ -230,7 +233,13 @@ class TestClusterTest {
   }
 
   private static MemberStatus status(TestNode observer, TestNode node) {
-    return observer.paceline().node().member(node.name()).map(Member::status).orElseThrow();
+    return observer
+        .paceline()
+        .gossip()
+        .orElseThrow()
+        .member(node.name())
+        .map(Member::status)
+        .orElseThrow();
   }
 
   private static List<String> owners(TestNode observer) {
@@ -248,7 +257,7 @@ class TestClusterTest {
   }
 
   private static long count(TestNode node, String event) {
-    return node.paceline().node().metrics().join().stream()
+    return node.paceline().gossip().orElseThrow().metrics().join().stream()
         .filter(metric -> metric.tags().containsValue(event))
         .mapToLong(Metric::value)
         .sum();

@@ -67,6 +67,8 @@ final class EngineArchitectureTest {
       noClasses()
           .that()
           .resideInAPackage("io.paceline.gossip.*..")
+          .and()
+          .resideOutsideOfPackage("io.paceline.gossip.embedded")
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("io.paceline.gossip.GossipNode");

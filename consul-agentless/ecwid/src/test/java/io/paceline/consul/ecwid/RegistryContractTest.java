@@ -16,8 +16,9 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +51,7 @@ final class RegistryContractTest {
   RegistryContractTest(Implementation implementation) throws IOException {
     if (implementation == Implementation.GOSSIP) {
       GossipNode node =
-          GossipNode.start(
+          DefaultGossipNode.start(
               GossipConfig.local("a")
                   .bind("127.0.0.1", 0)
                   .serviceValidator(RegistrySync::requireValid)

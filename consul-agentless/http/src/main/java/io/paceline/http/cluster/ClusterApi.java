@@ -3,10 +3,10 @@ package io.paceline.http.cluster;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.consul.json.Ignored;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
@@ -26,12 +26,12 @@ import java.util.concurrent.CompletionStage;
 
 /** The endpoints for gossip members, such as round trips, suspicion history and tags. */
 public final class ClusterApi {
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final String datacenter;
   private CompletableFuture<Void> tagsSet =
       CompletableFuture.completedFuture(null); // guarded by this
 
-  public ClusterApi(GossipNode node, String datacenter) {
+  public ClusterApi(DefaultGossipNode node, String datacenter) {
     this.node = node;
     this.datacenter = datacenter;
   }

@@ -9,8 +9,8 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
-import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.cluster.NetworkCoordinate;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.message.Coordinate;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
@@ -41,12 +41,12 @@ public final class CoordinateApi {
   private static final int DIMENSIONS = 8;
 
   private final LocalAgent agent;
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final BlockingQueries blocking;
   private final LatestInput inputs = new LatestInput();
   private volatile Set<String> measured;
 
-  public CoordinateApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
+  public CoordinateApi(LocalAgent agent, DefaultGossipNode node, BlockingQueries blocking) {
     this.agent = agent;
     this.node = node;
     this.blocking = blocking;
@@ -93,7 +93,7 @@ public final class CoordinateApi {
     return read.reply(names + " " + external());
   }
 
-  private HttpReply reply(HttpCall call, Map<String, NetworkCoordinate> members) {
+  private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {
     Datacenters.requireKnown(call, agent); // coordinates do not cross links
     CatalogRead read = new CatalogRead(call, agent);
     Map<String, Coord> shown = external();
@@ -156,9 +156,12 @@ public final class CoordinateApi {
 
   @Ignored(unknownFields = true)
   private record Coord(List<Double> vec, double error, double adjustment, double height) {
-    static Coord of(NetworkCoordinate at) {
+    static Coord of(Coordinate at) {
       return new Coord(
-          Arrays.stream(at.vector()).boxed().toList(), at.error(), at.adjustment(), at.height());
+          Arrays.stream(at.vector().toArray()).boxed().toList(),
+          at.error(),
+          at.adjustment(),
+          at.height());
     }
   }
 }

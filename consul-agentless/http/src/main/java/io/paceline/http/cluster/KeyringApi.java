@@ -5,7 +5,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
-import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.wire.KeyFingerprint;
@@ -40,16 +39,15 @@ public final class KeyringApi {
   }
 
   private CompletionStage<HttpReply> operate(HttpCall call) {
-    ClusterKeyring keyring = node.keyring();
     if (call.method().equals("GET")) {
-      return keyring.list().handle((report, failure) -> listing(call, known(report, failure)));
+      return node.listKeys().handle((report, failure) -> listing(call, known(report, failure)));
     }
     byte[] key = key(call);
     call.caller().changes("key " + KeyFingerprint.of(Bytes.wrap(key)));
     return switch (call.method()) {
-      case "POST" -> done(keyring.install(key));
-      case "PUT" -> done(keyring.use(key));
-      case "DELETE" -> done(keyring.remove(key));
+      case "POST" -> done(node.installKey(key));
+      case "PUT" -> done(node.useKey(key));
+      case "DELETE" -> done(node.removeKey(key));
       default -> throw new HttpProblem(405, "method " + call.method() + " not allowed");
     };
   }

@@ -28,7 +28,7 @@ public record LocalAgent(
     String datacenter,
     CatalogFront services,
     ServiceRegistry registry,
-    Optional<GossipNode> gossip,
+    Optional<? extends GossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,
     PoolDatacenters poolDatacenters) {
 

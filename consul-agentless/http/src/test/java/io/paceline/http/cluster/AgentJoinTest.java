@@ -2,8 +2,9 @@ package io.paceline.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.http.TestAgent;
 import io.paceline.testing.Interop;
 import java.io.IOException;
@@ -17,7 +18,7 @@ class AgentJoinTest {
   void a_seed_without_a_port_is_also_tried_at_the_agents_own() throws IOException {
     try (TestAgent agent = new TestAgent("a");
         GossipNode peer =
-            GossipNode.start(
+            DefaultGossipNode.start(
                 GossipConfig.lan("b")
                     .bind(new InetSocketAddress("127.0.0.2", agent.node.address().getPort()))
                     .build())) {

@@ -34,7 +34,7 @@ class WithTestClusterTest {
   static class Shop {
     @Bean
     PacelineCustomizer inProduction() {
-      return builder -> builder.gossip(gossip -> gossip.label("production").key(new byte[16]));
+      return builder -> builder.gossip(gossip -> gossip.cluster("production").key(new byte[16]));
     }
   }
 

@@ -82,7 +82,7 @@ public final class CatalogReaders {
     }
     Paceline member = builder.start();
     if (gossips && seeds.isEmpty()) {
-      seeds.add("127.0.0.1:" + member.node().address().getPort());
+      seeds.add("127.0.0.1:" + member.gossip().orElseThrow().address().getPort());
     }
     member.register("app", 8080);
     if (kind.equals("all")) {

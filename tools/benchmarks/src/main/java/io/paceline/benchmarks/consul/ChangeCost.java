@@ -43,7 +43,7 @@ public final class ChangeCost {
         Paceline member =
             Paceline.builder()
                 .bind("127.0.0.1:0")
-                .join("127.0.0.1:" + peer.node().address().getPort())
+                .join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort())
                 .consul(server)
                 .consulRegister(false)
                 .start()) {

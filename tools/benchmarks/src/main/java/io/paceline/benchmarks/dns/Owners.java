@@ -1,8 +1,9 @@
 package io.paceline.benchmarks.dns;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class Owners {
     this.services = services;
     for (int i = 0; i < instances; i++) {
       GossipConfig config = GossipConfig.lan("owner-" + i).bind("127.0.0.1", 0).build();
-      nodes.add(GossipNode.start(config));
+      nodes.add(DefaultGossipNode.start(config));
       CompletableFuture<?>[] registered = new CompletableFuture<?>[services];
       for (int service = 0; service < services; service++) {
         registered[service] = register(service, i, 8080);

@@ -2,10 +2,10 @@ package io.paceline.benchmarks.scale;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.simulator.scale.FleetRun;
 import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 final class SocketRollout {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  private final List<GossipNode> nodes = new ArrayList<>();
+  private final List<DefaultGossipNode> nodes = new ArrayList<>();
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
   private SocketRollout() {}
@@ -34,7 +34,7 @@ final class SocketRollout {
     try {
       return rollout.measure(members);
     } finally {
-      rollout.nodes.forEach(GossipNode::abort);
+      rollout.nodes.forEach(DefaultGossipNode::abort);
     }
   }
 
@@ -43,14 +43,14 @@ final class SocketRollout {
     for (int i = 0; i < members; i++) {
       bind(i / 2).startGossip();
     }
-    List<GossipNode> old = List.copyOf(nodes.subList(0, replaced));
+    List<DefaultGossipNode> old = List.copyOf(nodes.subList(0, replaced));
     old.forEach(this::register);
     await(() -> agree(nodes, old) && sum(nodes, SocketRollout::isQueue) == 0);
     for (int i = 0; i < replaced; i++) {
       bind(replaced + i);
     }
-    List<GossipNode> staying = nodes.subList(replaced, members);
-    List<GossipNode> successors = nodes.subList(members, nodes.size());
+    List<DefaultGossipNode> staying = nodes.subList(replaced, members);
+    List<DefaultGossipNode> successors = nodes.subList(members, nodes.size());
 
     failed.clear();
     long before = sum(staying, SocketRollout::isSentBytes);
@@ -68,7 +68,7 @@ final class SocketRollout {
                                 node::close, task -> new Thread(task).start()))
                     .toArray(CompletableFuture<?>[]::new))
             .thenApply(done -> System.nanoTime());
-    successors.forEach(GossipNode::startGossip);
+    successors.forEach(DefaultGossipNode::startGossip);
     successors.forEach(this::register);
     await(() -> stopped.isDone() && agree(nodes.subList(replaced, nodes.size()), successors));
     Duration converged = Duration.ofNanos(System.nanoTime() - start);
@@ -82,16 +82,16 @@ final class SocketRollout {
   }
 
   /** Compression is off, because the simulator counts the bytes before it. */
-  private GossipNode bind(int seed) throws IOException {
+  private DefaultGossipNode bind(int seed) throws IOException {
     GossipConfig.Builder config =
         GossipConfig.lan(SampleFleet.pod(nodes.size()))
             .bind("127.0.0.1", 0)
             .key(new byte[16])
             .compression(false);
     if (!nodes.isEmpty()) {
-      config.seeds("127.0.0.1:" + nodes.get(seed).address().getPort());
+      config.join("127.0.0.1:" + nodes.get(seed).address().getPort());
     }
-    GossipNode node = GossipNode.bind(config.build());
+    DefaultGossipNode node = DefaultGossipNode.bind(config.build());
     nodes.add(node);
     node.listen(
         event -> {
@@ -102,13 +102,13 @@ final class SocketRollout {
     return node;
   }
 
-  private void register(GossipNode node) {
+  private void register(DefaultGossipNode node) {
     node.registry().register(SampleFleet.instance(nodes.indexOf(node)).build()).join();
   }
 
-  private static boolean agree(List<GossipNode> running, List<GossipNode> owners) {
-    List<String> members = running.stream().map(GossipNode::name).sorted().toList();
-    List<String> owning = owners.stream().map(GossipNode::name).sorted().toList();
+  private static boolean agree(List<DefaultGossipNode> running, List<DefaultGossipNode> owners) {
+    List<String> members = running.stream().map(DefaultGossipNode::name).sorted().toList();
+    List<String> owning = owners.stream().map(DefaultGossipNode::name).sorted().toList();
     return running.stream()
         .map(node -> node.catalog().snapshot())
         .allMatch(
@@ -134,7 +134,7 @@ final class SocketRollout {
         && metric.tags().containsValue("out");
   }
 
-  private static long sum(List<GossipNode> members, Predicate<Metric> counted) {
+  private static long sum(List<DefaultGossipNode> members, Predicate<Metric> counted) {
     return members.stream()
         .flatMap(node -> node.metrics().join().stream())
         .filter(counted)

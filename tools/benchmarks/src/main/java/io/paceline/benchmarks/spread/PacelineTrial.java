@@ -1,8 +1,9 @@
 package io.paceline.benchmarks.spread;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class PacelineTrial implements SystemUnderTest {
 
   private static void beVictim(String name, String seed) throws Exception {
     GossipNode node =
-        GossipNode.start(GossipConfig.lan(name).bind("127.0.0.1", 0).seeds(seed).build());
+        DefaultGossipNode.start(GossipConfig.lan(name).bind("127.0.0.1", 0).join(seed).build());
     node.registry().register(instance(name)).join();
     Thread.currentThread().join();
   }
@@ -56,7 +57,7 @@ public final class PacelineTrial implements SystemUnderTest {
   public void start(int members) throws IOException, InterruptedException {
     for (int i = 0; i < members; i++) {
       GossipConfig.Builder config = GossipConfig.lan("n" + i).bind("127.0.0.1", 0);
-      nodes.add(GossipNode.start((i == 0 ? config : config.seeds(seed())).build()));
+      nodes.add(DefaultGossipNode.start((i == 0 ? config : config.join(seed())).build()));
     }
     while (nodes.stream().anyMatch(node -> node.members().size() < members)) {
       TimeUnit.MILLISECONDS.sleep(100);

@@ -1,0 +1,79 @@
+package io.paceline.gossip;
+
+import static io.paceline.gossip.LoopbackNodes.awaitStatus;
+import static io.paceline.gossip.LoopbackNodes.seedOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.gossip.cluster.Encryption;
+import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings of the public builder reach the node. */
+final class GossipNodeBuilderTest {
+  private static final String KEY = Base64.getEncoder().encodeToString(new byte[16]);
+
+  private final List<GossipNode> nodes = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(GossipNode::abort);
+  }
+
+  @Test
+  void nodes_join_through_seeds_and_through_all_providers(@TempDir Path data) throws IOException {
+    GossipNode a = start(node("a").tag("role", "web").dataDir(data));
+    GossipNode b = start(node("b").join(seedOf(a)));
+    GossipNode c =
+        start(node("c").seedProvider(self -> List.of(seedOf(a))).seedProvider(self -> List.of()));
+
+    awaitStatus(b, a, MemberStatus.ALIVE);
+    awaitStatus(c, a, MemberStatus.ALIVE);
+    assertThat(b.member("a").orElseThrow().tags()).containsEntry("role", "web");
+    assertThat(a.listKeys().join().keyCounts()).containsOnlyKeys(KEY);
+    assertThat(data).isNotEmptyDirectory();
+  }
+
+  @Test
+  void a_node_of_another_cluster_cannot_join() throws IOException {
+    GossipNode blue = start(node("blue").cluster("blue"));
+    GossipNode green = start(node("green").cluster("green"));
+
+    assertThatThrownBy(green.join(List.of(seedOf(blue)))::join)
+        .hasCauseInstanceOf(IOException.class);
+  }
+
+  @Test
+  void invalid_settings_are_rejected_at_startup() {
+    assertRejected(node("a").allow("10.0.0.0/8"), "allow-list");
+    assertRejected(node("a").advertise("0.0.0.0", 1), "wildcard");
+    assertRejected(node("a").reconnectTimeout(Duration.ZERO), "reconnect timeout");
+    assertRejected(node("a").bind("0.0.0.0", 0).encryption(Encryption.SEND), "allowUnencrypted");
+  }
+
+  private void assertRejected(GossipNode.Builder builder, String reason) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> start(builder))
+        .withMessageContaining(reason);
+  }
+
+  private static GossipNode.Builder node(String name) {
+    return GossipNode.builder(name).profile(GossipProfile.LOCAL).bind("127.0.0.1", 0).key(KEY);
+  }
+
+  private GossipNode start(GossipNode.Builder builder) throws IOException {
+    GossipNode node = builder.start();
+    nodes.add(node);
+    return node;
+  }
+}
