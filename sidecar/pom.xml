@@ -255,7 +255,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Alone: Chromium aborts its requests when another test adds a network interface, and a framework may register its address. -->
+            <!-- Alone: Chromium aborts its requests when another test adds a network interface. -->
             <id>stable-network</id>
             <goals>
               <goal>integration-test</goal>

@@ -3,24 +3,18 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>app</groupId>
-  <artifactId>consumers</artifactId>
+  <artifactId>apps</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>
-    Applications that embed Paceline and inherit nothing from its build. They share one program. The profile "paceline" adds Paceline to
-    each, so that its dependencies can be compared with and without. The script "run" sets the versions, builds them and runs them.
-  </description>
-
-  <modules>
-    <module>plain</module>
-    <module>spring-boot-3</module>
-    <module>spring-boot-4</module>
-  </modules>
+  <description>The parent of the sample applications. It inherits nothing from Paceline's build. The "build" script passes the versions.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.test.skip>true</maven.test.skip>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
+    <!-- A profile selects the program to compile. Without one, the result is only a class path. -->
+    <sources>none</sources>
   </properties>
 
   <dependencyManagement>
@@ -37,7 +31,6 @@
 
   <build>
     <finalName>app</finalName>
-    <sourceDirectory>../src</sourceDirectory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -47,6 +40,11 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
+          <configuration>
+            <includes>
+              <include>${sources}</include>
+            </includes>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -67,4 +65,35 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <profile>
+      <id>boot-4</id>
+      <properties>
+        <boot.version>${spring-boot-4.version}</boot.version>
+        <cloud.version>${spring-cloud-5.version}</cloud.version>
+      </properties>
+    </profile>
+    <profile>
+      <id>boot-3</id>
+      <properties>
+        <boot.version>${spring-boot.version}</boot.version>
+        <cloud.version>2025.0.0</cloud.version>
+      </properties>
+    </profile>
+    <profile>
+      <id>boot-oldest</id>
+      <properties>
+        <boot.version>3.5.0</boot.version>
+        <cloud.version>2025.0.0</cloud.version>
+      </properties>
+    </profile>
+    <profile>
+      <id>boot-unsupported</id>
+      <properties>
+        <boot.version>3.4.5</boot.version>
+        <cloud.version>2024.0.1</cloud.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

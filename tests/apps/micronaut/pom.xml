@@ -3,8 +3,8 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>io.paceline.frameworks</groupId>
-    <artifactId>frameworks</artifactId>
+    <groupId>app</groupId>
+    <artifactId>apps</artifactId>
     <version>1</version>
   </parent>
 
@@ -64,4 +64,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>consul-caller</id>
+      <properties>
+        <sources>app/ConsulCaller.java</sources>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -4,23 +4,50 @@
 
   <parent>
     <groupId>app</groupId>
-    <artifactId>consumers</artifactId>
+    <artifactId>apps</artifactId>
     <version>1</version>
   </parent>
-  <artifactId>plain</artifactId>
-  <description>No framework: Paceline's own versions, on the module path and as a shaded jar.</description>
 
-  <dependencies>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>${slf4j.version}</version>
-    </dependency>
-  </dependencies>
+  <artifactId>plain</artifactId>
+  <description>A program that embeds Paceline without a framework, and the libraries beside which it is tested</description>
 
   <profiles>
     <profile>
+      <id>slf4j</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+          <version>${slf4j.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- WebFlux uses Netty too. Spring Boot 3 pins Netty 4.1, and Spring Boot 4 pins 4.2. -->
+      <id>webflux</id>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-dependencies</artifactId>
+            <version>${boot.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-webflux</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>paceline</id>
+      <properties>
+        <sources>**/*.java</sources>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
@@ -54,6 +81,61 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>paceline-spring</id>
+      <properties>
+        <sources>**/*.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-spring</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-consul-agentless</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-dnssd-bridge</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-consul-http</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- This and the next two are older than the adapters support. -->
+      <id>old-grpc</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-api</artifactId>
+          <version>1.67.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>old-okhttp</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.squareup.okhttp3</groupId>
+          <artifactId>okhttp-jvm</artifactId>
+          <version>5.3.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>retrofit</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.squareup.retrofit2</groupId>
+          <artifactId>retrofit</artifactId>
+          <version>3.0.0</version>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

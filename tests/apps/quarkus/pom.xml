@@ -9,6 +9,7 @@
   </parent>
 
   <artifactId>quarkus</artifactId>
+  <description>The Quarkus applications: one with Paceline's adapter, and one with Stork's Consul client</description>
 
   <dependencyManagement>
     <dependencies>
@@ -35,15 +36,6 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-smallrye-stork</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.smallrye.stork</groupId>
-      <artifactId>stork-load-balancer-random</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>paceline-quarkus</artifactId>
-      <version>${paceline.version}</version>
-    </dependency>
   </dependencies>
 
   <build>
@@ -63,4 +55,43 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>caller</id>
+      <properties>
+        <sources>app/Caller.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.smallrye.stork</groupId>
+          <artifactId>stork-load-balancer-random</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.paceline</groupId>
+          <artifactId>paceline-quarkus</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>consul-caller</id>
+      <properties>
+        <sources>app/ConsulCaller.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.quarkus</groupId>
+          <artifactId>quarkus-smallrye-health</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.smallrye.stork</groupId>
+          <artifactId>stork-service-discovery-consul</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.smallrye.stork</groupId>
+          <artifactId>stork-service-registration-consul</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -2,10 +2,14 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>app</groupId>
-  <artifactId>spring-sample</artifactId>
-  <version>1</version>
-  <description>The class paths of a Spring application, with and without Paceline. The script "run" sets the versions and the profiles.</description>
+  <parent>
+    <groupId>app</groupId>
+    <artifactId>apps</artifactId>
+    <version>1</version>
+  </parent>
+
+  <artifactId>spring</artifactId>
+  <description>The Spring applications. A build selects a Spring Boot version, a program, and any of the starters.</description>
 
   <dependencyManagement>
     <dependencies>
@@ -20,13 +24,6 @@
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-dependencies</artifactId>
         <version>${cloud.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>paceline-bom</artifactId>
-        <version>${paceline.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -45,8 +42,44 @@
   </dependencies>
 
   <profiles>
+    <!-- Programs -->
+    <profile>
+      <id>caller</id>
+      <properties>
+        <sources>app/Caller.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-webmvc</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>consul-caller</id>
+      <properties>
+        <sources>app/ConsulCaller.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-web</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-discovery</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-config</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>servlet</id>
+      <properties>
+        <sources>app/Servlet.java</sources>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.springframework.boot</groupId>
@@ -60,10 +93,45 @@
     </profile>
     <profile>
       <id>gateway</id>
+      <properties>
+        <sources>app/Gateway.java</sources>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>eureka-server</id>
+      <properties>
+        <sources>app/EurekaServer.java</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <!-- Starters -->
+    <profile>
+      <id>eureka</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-client</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>consul</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-discovery</artifactId>
         </dependency>
       </dependencies>
     </profile>

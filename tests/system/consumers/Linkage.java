@@ -56,7 +56,7 @@ public final class Linkage {
     var linkage = new Linkage(new URLClassLoader(urls.toArray(URL[]::new)));
     for (String jar : jars) {
       // The Spring adapters refer to optional parts of Spring, and to both of its versions.
-      if (jar.matches(".*/io/paceline/(?!spring-).*")) {
+      if (jar.matches(".*/io/paceline/(?!paceline-spring/).*")) {
         linkage.checkJar(jar);
       }
     }

@@ -12,11 +12,11 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 
 /** Calls services through the client that {@code @Client(id = service)} would inject. */
 @Controller(produces = MediaType.TEXT_PLAIN)
-public class Application {
+public class ConsulCaller {
   private final String name;
   private final HttpClientRegistry<?> clients;
 
-  Application(@Value("${micronaut.application.name}") String name, HttpClientRegistry<?> clients) {
+  ConsulCaller(@Value("${micronaut.application.name}") String name, HttpClientRegistry<?> clients) {
     this.name = name;
     this.clients = clients;
   }
@@ -36,6 +36,6 @@ public class Application {
   }
 
   public static void main(String[] args) {
-    Micronaut.run(Application.class, args);
+    Micronaut.run(ConsulCaller.class, args);
   }
 }

@@ -20,7 +20,7 @@ import org.eclipse.microprofile.rest.client.inject.RestClient;
 
 /** Calls "orders" with an injected, blocking client, and other services from the event loop. */
 @Path("/")
-public class Application {
+public class Caller {
   @Path("/port")
   @RegisterRestClient(baseUri = "stork://orders")
   public interface Service {
@@ -51,7 +51,7 @@ public class Application {
   @GET
   @Path("call/{service}")
   public Uni<String> call(String service) {
-    return clients.computeIfAbsent(service, Application::client).portLater("order");
+    return clients.computeIfAbsent(service, Caller::client).portLater("order");
   }
 
   @GET

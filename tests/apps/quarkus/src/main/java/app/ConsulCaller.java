@@ -10,7 +10,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Calls services through the REST client and Stork. */
 @Path("/")
-public class Application {
+public class ConsulCaller {
   @Path("/name")
   public interface Named extends Closeable {
     @GET

@@ -17,9 +17,9 @@ import org.springframework.web.client.RestTemplate;
 
 /** Uses only Spring Cloud's interfaces, so its dependencies decide which registries it has. */
 @SpringBootApplication
-public class Application {
+public class Caller {
   public static void main(String[] args) {
-    SpringApplication.run(Application.class, args);
+    SpringApplication.run(Caller.class, args);
   }
 
   @Bean

@@ -13,11 +13,11 @@ import org.springframework.web.client.RestClient;
 /** Calls services through Spring Cloud LoadBalancer. Compiled for Spring Boot 3 and 4. */
 @SpringBootApplication
 @RestController
-public class Application {
+public class ConsulCaller {
   private final String name;
   private final RestClient client;
 
-  Application(@Value("${spring.application.name}") String name, LoadBalancerClient balancer) {
+  ConsulCaller(@Value("${spring.application.name}") String name, LoadBalancerClient balancer) {
     this.name = name;
     this.client =
         RestClient.builder().requestInterceptor(new LoadBalancerInterceptor(balancer)).build();
@@ -34,6 +34,6 @@ public class Application {
   }
 
   public static void main(String[] args) {
-    SpringApplication.run(Application.class, args);
+    SpringApplication.run(ConsulCaller.class, args);
   }
 }

@@ -23,10 +23,8 @@ public enum RealProgram {
   /** An open-source version; 1.7 and later are not. */
   NOMAD("nomad", "1.6.3", "NOMAD_BIN"),
   TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
-  /** A bare member of the library that serf is built on; the program is in {@code .ci}. */
+  /** A bare member of the library that serf is built on; the program is in {@code tests/peers}. */
   MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
-  /** A folder: the applications of {@code tests/apps}, built. */
-  FRAMEWORKS("frameworks", "1", "FRAMEWORKS_DIR"),
   DIG("dig", "any", "DIG_BIN"),
   DNSMASQ("dnsmasq", "any", "DNSMASQ_BIN"),
   UNBOUND("unbound", "any", "UNBOUND_BIN"),

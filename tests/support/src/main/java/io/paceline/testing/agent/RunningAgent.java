@@ -145,6 +145,14 @@ public final class RunningAgent implements AutoCloseable {
     return all;
   }
 
+  /** Stops it gracefully, starts it again, and waits until it is ready. Needs fixed ports. */
+  public void restart() throws IOException {
+    terminate();
+    awaitEnd();
+    process.startAgain();
+    awaitReady();
+  }
+
   /** Sends SIGKILL, so the agent cannot leave. */
   public void kill() {
     process.kill();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,12 @@ class EurekaMigrationIT {
   private final List<Instance> history = new ArrayList<>();
 
   EurekaMigrationIT() throws IOException {}
+
+  /** A build in the middle of the migration would compete with the applications for CPU time. */
+  @BeforeAll
+  static void build() {
+    Stream.of(EUREKA, BOTH, PACELINE).map(SampleApp::spring).forEach(SampleApp::build);
+  }
 
   @AfterEach
   void stopCalls() {

@@ -1,26 +1,34 @@
 package io.paceline.system.applications;
 
-import io.paceline.testing.RealProgram;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The applications in {@code tests/apps}, and the properties that point each at an agent. */
+/**
+ * The applications that use Consul through their framework and contain nothing of Paceline, and the
+ * properties that point each at an agent.
+ */
 enum Framework {
-  SPRING_BOOT_3,
-  SPRING_BOOT_4,
-  QUARKUS,
-  MICRONAUT;
+  SPRING_BOOT_3("spring", "boot-3,consul-caller"),
+  SPRING_BOOT_4("spring", "boot-4,consul-caller"),
+  QUARKUS("quarkus", "consul-caller"),
+  MICRONAUT("micronaut", "consul-caller");
 
-  /** The name of its service and of its folder. */
+  private final String project;
+  private final String profiles;
+
+  Framework(String project, String profiles) {
+    this.project = project;
+    this.profiles = profiles;
+  }
+
+  /** The name of its service. */
   String service() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  Path jar() {
-    String jar = this == QUARKUS ? "quarkus-app/quarkus-run.jar" : "app/app.jar";
-    return RealProgram.FRAMEWORKS.path().resolve(Path.of(service(), "target", jar));
+  SampleApp app() {
+    return new SampleApp(project, profiles, "app.ConsulCaller");
   }
 
   List<String> properties(int port, int agentPort) {

@@ -4,30 +4,27 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Extended;
+import io.paceline.testing.Http;
 import io.paceline.testing.Ports;
-import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,39 +33,32 @@ import org.junit.jupiter.params.provider.EnumSource;
  * process of its own and with an agent of its own in place of Consul's.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("stable-network")
 @Timeout(300)
 @Extended
 @Tag("frameworks")
 class FrameworksIT {
   private static final ConditionFactory EVENTUALLY =
       await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(250));
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+  @AutoClose private static final SampleLauncher launcher = new SampleLauncher();
   private static final List<RunningAgent> agents = new ArrayList<>();
   private static final Map<Framework, Application> applications = new EnumMap<>(Framework.class);
 
-  private record Application(Process process, int port, RunningAgent agent, Path output) {
-    String log() throws IOException {
-      return PacelineJar.text(output);
+  private record Application(ChildProcess process, int port, RunningAgent agent) {
+    String log() {
+      return process.output();
     }
   }
 
   @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
+  static void start() throws IOException {
+    Stream.of(Framework.values()).map(Framework::app).forEach(SampleApp::build);
     for (Framework framework : Framework.values()) {
-      applications.put(framework, start(framework, directory));
+      applications.put(framework, start(framework));
     }
     for (Framework framework : Framework.values()) {
       awaitPassingCheck(framework);
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    applications.values().forEach(application -> application.process().destroyForcibly());
-    agents.forEach(RunningAgent::close);
   }
 
   @ParameterizedTest
@@ -98,33 +88,23 @@ class FrameworksIT {
   @Order(Integer.MAX_VALUE)
   void deregisters_when_it_stops(Framework framework) throws Exception {
     Application application = application(framework);
-    application.process().destroy();
-    application.process().waitFor();
+    application.process().terminate();
+    application.process().awaitExit();
     assertThat(get(application.agent().http() + "/v1/agent/services"))
         .as("%s", application.log())
         .isEqualToIgnoringWhitespace("{}");
   }
 
-  private static Application start(Framework framework, Path directory) throws IOException {
-    List<String> command = new ArrayList<>(PacelineJar.byJava(framework.jar()));
-    // The timeouts of the local profile are too short beside four JVMs that start on two cores.
-    List<String> options = new ArrayList<>(List.of("--profile", "lan"));
-    agents.forEach(peer -> options.addAll(List.of("--join", peer.gossip())));
+  private static Application start(Framework framework) throws IOException {
     RunningAgent agent =
-        RunningAgent.start(directory, "agent-" + agents.size(), options.toArray(String[]::new))
-            .awaitReady();
+        launcher.agent(
+            agents.stream().map(peer -> "--join=" + peer.gossip()).toArray(String[]::new));
     agents.add(agent);
 
     int port = Ports.free(); // not 0: Stork registers before the server is bound
     int agentPort = URI.create("http://" + agent.http()).getPort();
-    framework.properties(port, agentPort).forEach(property -> command.add(1, "-D" + property));
-    Path output = directory.resolve(framework.service() + ".log");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    return new Application(process, port, agent, output);
+    String[] properties = framework.properties(port, agentPort).toArray(String[]::new);
+    return new Application(launcher.start(framework.app(), properties), port, agent);
   }
 
   /** At every agent, because the frameworks cache an empty result. */
@@ -134,7 +114,7 @@ class FrameworksIT {
       EVENTUALLY
           .failFast(
               () -> {
-                assertThat(application.process().isAlive()).as("%s", application.log()).isTrue();
+                assertThat(application.process().isRunning()).as("%s", application.log()).isTrue();
               })
           .untilAsserted(
               () ->
@@ -148,8 +128,7 @@ class FrameworksIT {
     return requireNonNull(applications.get(framework));
   }
 
-  private static String get(String url) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + url)).build();
-    return HTTP.send(request, BodyHandlers.ofString()).body();
+  private static String get(String url) throws IOException {
+    return Http.send("GET", "http://" + url, "").body();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Extended;
-import io.paceline.testing.Ports;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -24,12 +24,12 @@ class QuarkusIT {
 
   @Test
   void applications_register_call_each_other_and_stop_without_a_failed_call() throws Exception {
-    String seed = "127.0.0.1:" + Ports.free();
-    SampleProcess agent = launcher.agent("--bind=" + seed);
+    RunningAgent agent = launcher.agent();
+    String seed = agent.gossip();
     // With a timeout, Quarkus rejects new requests early in its shutdown.
     SampleProcess member =
         start("orders", ANY_PORT, "paceline.join=" + seed, "quarkus.shutdown.timeout=10s");
-    SampleProcess guest = start("orders", "paceline.agent=" + agent.url());
+    SampleProcess guest = start("orders", "paceline.agent=" + agent.url(""));
     SampleProcess shop =
         start(
             "shop",

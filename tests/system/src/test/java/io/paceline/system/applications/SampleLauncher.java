@@ -1,9 +1,8 @@
 package io.paceline.system.applications;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Ports;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,95 +10,83 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Starts the applications that the script "build" has built, and kills them at the end. */
+/** Starts sample applications and their agents, and kills them when it is closed. */
 final class SampleLauncher implements AutoCloseable {
-  private static final Path APPS = Path.of("target/apps");
-  private static final String AGENT = "../../sidecar/target/paceline.jar";
+  static final Path LOGS = Path.of("target/application-logs");
 
-  private final List<ChildProcess> started = new ArrayList<>();
+  private final List<Runnable> kills = new ArrayList<>();
 
-  /** Starts the Spring application with the class path of a set of starters, and waits for it. */
+  /** Starts the Spring application with a set of starters, and waits until it is ready. */
   SampleProcess spring(String starters, String service, int port, String... properties)
       throws IOException {
-    List<String> arguments = systemProperties(properties);
-    arguments.addAll(
-        systemProperties(
+    return springBoot(
+        SampleApp.spring(starters),
+        port,
+        plus(
+            properties,
             "spring.application.name=" + service,
             "management.endpoints.web.exposure.include=health,serviceregistry"));
-    return springBoot("spring", starters, port, arguments);
   }
 
   SampleProcess eurekaServer() throws IOException {
     int port = Ports.free();
     return springBoot(
-        "eureka-server",
-        "default",
+        SampleApp.EUREKA_SERVER,
         port,
-        systemProperties(
-            "eureka.instance.hostname=127.0.0.1",
-            "eureka.client.service-url.defaultZone=http://127.0.0.1:" + port + "/eureka/",
-            "eureka.client.register-with-eureka=false",
-            "eureka.client.fetch-registry=false",
-            "eureka.server.use-read-only-response-cache=false"));
+        "eureka.instance.hostname=127.0.0.1",
+        "eureka.client.service-url.defaultZone=http://127.0.0.1:" + port + "/eureka/",
+        "eureka.client.register-with-eureka=false",
+        "eureka.client.fetch-registry=false",
+        "eureka.server.use-read-only-response-cache=false");
   }
 
   /** Starts the Quarkus application on a port of its own choice, without waiting for it. */
   ChildProcess quarkus(String service, String... properties) throws IOException {
-    List<String> arguments = systemProperties(properties);
-    arguments.addAll(
-        systemProperties(
+    return start(
+        SampleApp.QUARKUS,
+        plus(
+            properties,
             "paceline.registration.service=" + service,
             "quarkus.http.host=127.0.0.1",
             "quarkus.http.port=0"));
-    arguments.addAll(List.of("-jar", APPS + "/quarkus/target/quarkus-app/quarkus-run.jar"));
-    return java("quarkus", arguments);
   }
 
-  SampleProcess agent(String... options) throws IOException {
-    int port = Ports.free();
-    List<String> arguments = new ArrayList<>(List.of("agent", "--node=agent-" + port));
-    arguments.addAll(List.of("--http=127.0.0.1:" + port, "--dns=127.0.0.1:0"));
-    arguments.addAll(List.of(options));
-    return awaitReady(command(arguments.toArray(String[]::new)), port, "/readyz");
+  /** Starts an agent, and waits until it is ready. */
+  RunningAgent agent(String... options) throws IOException {
+    Path logs = Files.createTempDirectory(Files.createDirectories(LOGS), "agent-");
+    // The timeouts of the local profile are too short while several JVMs start on two cores.
+    RunningAgent agent =
+        RunningAgent.start(logs, "agent-" + kills.size(), plus(options, "--profile", "lan"));
+    kills.add(agent::kill);
+    return agent.awaitReady();
   }
 
-  /** Starts a command of the agent's jar. */
-  ChildProcess command(String... words) throws IOException {
-    return java(words[0], Stream.concat(Stream.of("-jar", AGENT), Stream.of(words)).toList());
+  /** Starts an application with system properties, without waiting for it. */
+  ChildProcess start(SampleApp app, String... properties) throws IOException {
+    List<String> command = ChildProcess.java("-Xms256m", "-Xmx256m");
+    Stream.of(properties).forEach(property -> command.add("-D" + property));
+    command.addAll(app.javaArguments());
+    Path log = Files.createTempFile(Files.createDirectories(LOGS), app.project() + "-", ".log");
+    ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
+    kills.add(process::kill);
+    return process;
   }
 
   @Override
   public void close() {
-    started.forEach(ChildProcess::kill);
+    kills.forEach(Runnable::run);
   }
 
-  private SampleProcess springBoot(String app, String starters, int port, List<String> arguments)
+  private SampleProcess springBoot(SampleApp app, int port, String... properties)
       throws IOException {
-    Path target = APPS.resolve(app).resolve("target");
-    assertThat(target).as("run tests/apps/build first").exists();
-    String libraries = Files.readString(target.resolve(starters + ".classpath"));
-    arguments.addAll(systemProperties("server.address=127.0.0.1", "server.port=" + port));
-    arguments.addAll(List.of("-cp", target + "/classes:" + libraries, "app.Application"));
-    return awaitReady(java(app + "-" + port, arguments), port, "/actuator/health/readiness");
-  }
-
-  private static SampleProcess awaitReady(ChildProcess process, int port, String path) {
+    ChildProcess process =
+        start(app, plus(properties, "server.address=127.0.0.1", "server.port=" + port));
     SampleProcess sample = new SampleProcess(process, port);
-    sample.await(path, () -> !sample.get(path).isEmpty());
+    sample.await("readiness", () -> !sample.get("/actuator/health/readiness").isEmpty());
     return sample;
   }
 
-  private ChildProcess java(String name, List<String> arguments) throws IOException {
-    List<String> command = ChildProcess.java("-Xms256m", "-Xmx256m");
-    command.addAll(arguments);
-    Path logs = Files.createDirectories(APPS.resolve("logs"));
-    Path log = Files.createTempFile(logs, name + "-", ".log");
-    ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
-    started.add(process);
-    return process;
-  }
-
-  private static List<String> systemProperties(String... properties) {
-    return new ArrayList<>(Stream.of(properties).map(property -> "-D" + property).toList());
+  private static String[] plus(String[] first, String... more) {
+    return Stream.concat(Stream.of(first), Stream.of(more)).toArray(String[]::new);
   }
 }

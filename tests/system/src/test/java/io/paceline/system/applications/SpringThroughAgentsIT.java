@@ -2,9 +2,10 @@ package io.paceline.system.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Ports;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,25 +27,28 @@ class SpringThroughAgentsIT {
     Path tokens = folder.resolve("tokens");
     Path token = createToken(tokens, Files.createTempFile(folder, "orders", ".token"));
     List<String> gossip = List.of("127.0.0.1:" + Ports.free(), "127.0.0.1:" + Ports.free());
-    List<SampleProcess> agents = new ArrayList<>();
+    List<RunningAgent> agents = new ArrayList<>();
     for (String bind : gossip) {
       agents.add(
           launcher.agent(
-              "--bind=" + bind, "--join=" + String.join(",", gossip), "--http-tokens=" + tokens));
+              "--bind",
+              bind,
+              "--http",
+              "127.0.0.1:" + Ports.free(),
+              "--join=" + String.join(",", gossip),
+              "--http-tokens=" + tokens));
     }
     String[] properties = {
-      "paceline.agent=" + agents.get(0).url() + "," + agents.get(1).url(),
+      "paceline.agent=" + agents.get(0).url("") + "," + agents.get(1).url(""),
       "paceline.agent.token-file=" + token
     };
-    SampleProcess caller = launcher.spring("agent", "orders", Ports.free(), properties);
-    SampleProcess other = launcher.spring("agent", "orders", Ports.free(), properties);
+    SampleProcess caller = launcher.spring("shaded", "orders", Ports.free(), properties);
+    SampleProcess other = launcher.spring("shaded", "orders", Ports.free(), properties);
     caller.awaitInstances("orders", caller, other);
 
     try (SteadyCalls calls = new SteadyCalls(caller, "orders")) {
-      for (SampleProcess agent : agents) {
-        agent.stop();
-        agent.process().startAgain();
-        agent.process().await("readiness", () -> agent.get("/readyz").equals("ready\n"));
+      for (RunningAgent agent : agents) {
+        agent.restart();
         caller.awaitInstances("orders", caller, other);
         assertThat(calls.next(20)).contains(caller.port(), other.port());
       }
@@ -60,10 +64,10 @@ class SpringThroughAgentsIT {
     caller.awaitInstances("orders", caller);
   }
 
-  private Path createToken(Path tokens, Path file) throws IOException {
-    ChildProcess tokengen =
-        launcher.command("tokengen", "--file=" + tokens, "orders", "read,register:orders");
-    assertThat(tokengen.awaitExit()).isZero();
-    return Files.write(file, tokengen.output().lines().filter(it -> it.matches("\\S+")).toList());
+  private static Path createToken(Path tokens, Path file) throws IOException {
+    List<String> tokengen =
+        List.of("tokengen", "--file=" + tokens, "orders", "read,register:orders");
+    String output = PacelineJar.succeed(PacelineJar.command(tokengen));
+    return Files.write(file, output.lines().filter(it -> it.matches("\\S+")).toList());
   }
 }

@@ -23,7 +23,7 @@ final class SteadyCalls implements AutoCloseable {
   private void call(String service) {
     try {
       ports.add(caller.call(service));
-    } catch (IOException | InterruptedException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       failures.add(e);
     }
   }

@@ -114,7 +114,9 @@ class ReleaseIT {
   void the_bill_of_materials_lists_the_libraries_of_the_agent() {
     assertThat(work.resolve("out/paceline-1.2.3.cdx.json"))
         .content()
-        .contains("pkg:maven/io.paceline/gossip-core@1.2.3", "pkg:maven/io.netty/netty-transport@")
+        .contains(
+            "pkg:maven/io.paceline/paceline-gossip-core@1.2.3",
+            "pkg:maven/io.netty/netty-transport@")
         .doesNotContain("pkg:maven/org.junit", "pkg:maven/org.springframework");
   }
 
@@ -152,7 +154,7 @@ class ReleaseIT {
   @Test
   void a_bundle_that_central_would_reject_is_reported() throws IOException {
     Path group = unpackBundle("damaged");
-    Files.delete(group.resolve("catalog/1.2.3/catalog-1.2.3-javadoc.jar"));
+    Files.delete(group.resolve("paceline-catalog/1.2.3/paceline-catalog-1.2.3-javadoc.jar"));
     Path bom = group.resolve("paceline-bom/1.2.3/paceline-bom-1.2.3.pom");
     Files.writeString(bom, Files.readString(bom).replace("developers>", "contributors>"));
     assertThat(shell.start("deploy/release/verify-central $WORK/damaged").awaitExit(1))

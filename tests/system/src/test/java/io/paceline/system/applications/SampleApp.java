@@ -1,0 +1,40 @@
+package io.paceline.system.applications;
+
+import io.paceline.testing.Repository;
+import io.paceline.testing.agent.PacelineJar;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** An application of {@code tests/apps}, named by the arguments of its {@code build} script. */
+record SampleApp(String project, String profiles, String mainClass) {
+  static final SampleApp EUREKA_SERVER =
+      new SampleApp("spring", "boot-4,eureka-server", "app.EurekaServer");
+  static final SampleApp QUARKUS = new SampleApp("quarkus", "caller", "app.Caller");
+
+  private static final Map<SampleApp, Path> built = new ConcurrentHashMap<>();
+
+  /** Returns the Spring application with a comma-separated list of starters. */
+  static SampleApp spring(String starters) {
+    return new SampleApp("spring", "boot-4,caller," + starters, "app.Caller");
+  }
+
+  /** Builds the application unless this JVM already has, and returns the folder of the result. */
+  Path build() {
+    var script = new ProcessBuilder(Repository.ROOT + "/tests/apps/build", project, profiles);
+    return built.computeIfAbsent(this, unused -> Path.of(PacelineJar.succeed(script).strip()));
+  }
+
+  /** Returns the arguments with which {@code java} runs the application. */
+  List<String> javaArguments() throws IOException {
+    Path folder = build();
+    if (project.equals("quarkus")) {
+      return List.of("-jar", folder + "/quarkus-app/quarkus-run.jar");
+    }
+    String libraries = Files.readString(folder.resolve("classpath"));
+    return List.of("-cp", folder + "/app.jar:" + libraries, mainClass);
+  }
+}
