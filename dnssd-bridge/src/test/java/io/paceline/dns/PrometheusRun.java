@@ -1,11 +1,9 @@
 package io.paceline.dns;
 
+import io.paceline.testing.Http;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,10 +56,8 @@ final class PrometheusRun {
     }
   }
 
-  private static String up(URI api) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(api).timeout(Duration.ofSeconds(5)).build();
-    String targets =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
+  private static String up(URI api) throws IOException {
+    String targets = Http.send("GET", api.toString(), "").body();
     Matcher up = UP.matcher(targets);
     return up.find() ? up.group(1) : "";
   }

@@ -19,9 +19,9 @@ import com.google.gson.JsonPrimitive;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Extended;
+import io.paceline.testing.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -45,8 +45,6 @@ import org.junit.jupiter.api.Test;
  * queries return.
  */
 final class ConsulContractTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final String WEB_TOKEN = "00000000-0000-4000-8000-000000000002";
   private static final String DELETED_TOKEN = "00000000-0000-4000-8000-000000000003";
   private static final String WEB_RULES =
@@ -462,7 +460,8 @@ final class ConsulContractTest {
                 URI.create("http://" + processes.get(asked).http() + request.target()))
             .method(request.method(), ofString(request.body()))
             .header("X-Consul-Token", request.token());
-    return HTTP.sendAsync(http.build(), BodyHandlers.ofString())
+    return Http.CLIENT
+        .sendAsync(http.build(), BodyHandlers.ofString())
         .thenApply(
             response -> {
               Map<String, String> headers = new HashMap<>();

@@ -9,13 +9,13 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -42,8 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Interop
 class AclParityInteropTest {
   private static final String ROOT = UUID.randomUUID().toString();
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** Paceline's node has a prefix, so the rules name both nodes. */
   private static final String HOST_RULES =
@@ -227,7 +225,8 @@ class AclParityInteropTest {
             .method(words[0], ofString(body))
             .header("X-Consul-Token", token)
             .build();
-    HttpResponse<InputStream> response = HTTP.sendAsync(http, BodyHandlers.ofInputStream()).join();
+    HttpResponse<InputStream> response =
+        Http.CLIENT.sendAsync(http, BodyHandlers.ofInputStream()).join();
     boolean endless = Stream.of("agent/monitor", "paceline/changes").anyMatch(request::contains);
     try (InputStream in = response.body()) {
       return new Answer(response.statusCode(), endless ? "" : new String(in.readAllBytes(), UTF_8));

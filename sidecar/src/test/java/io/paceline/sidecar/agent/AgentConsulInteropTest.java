@@ -6,14 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,10 +58,7 @@ class AgentConsulInteropTest {
   }
 
   private static String get(Agent agent, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + path);
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-        .body();
+    return Http.send("GET", "http://127.0.0.1:" + agent.httpAddress().getPort() + path, "").body();
   }
 
   private static String dig(Agent agent, String service) throws Exception {

@@ -16,12 +16,10 @@ import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.testing.Http;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AgentTokensTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   /** The first pattern that matches a route says which right it must have. */
   private static final List<Map.Entry<String, Right>> POLICY =
       List.of(
@@ -133,14 +129,9 @@ class AgentTokensTest {
       assertThat(status(agent, "GET /v1/operator/keyring", "")).isEqualTo(403);
       assertThat(status(agent, "PUT /v1/paceline/query/_serf_list-keys", "")).isEqualTo(400);
 
-      URI self = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/self");
+      String self = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/self";
       for (String method : List.of("GET", "OPTIONS")) {
-        HttpRequest fromPage =
-            HttpRequest.newBuilder(self)
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .header("Origin", "http://example.org")
-                .build();
-        HttpResponse<Void> response = HTTP.send(fromPage, HttpResponse.BodyHandlers.discarding());
+        HttpResponse<String> response = Http.send(method, self, "", "Origin", "http://example.org");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
       }
@@ -158,13 +149,7 @@ class AgentTokensTest {
 
   private static int status(Agent agent, String request, String token) throws Exception {
     String[] methodAndPath = request.split(" ", 2);
-    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + methodAndPath[1]);
-    return HTTP.send(
-            HttpRequest.newBuilder(uri)
-                .method(methodAndPath[0], HttpRequest.BodyPublishers.noBody())
-                .header("X-Consul-Token", token)
-                .build(),
-            HttpResponse.BodyHandlers.discarding())
-        .statusCode();
+    String uri = "http://127.0.0.1:" + agent.httpAddress().getPort() + methodAndPath[1];
+    return Http.send(methodAndPath[0], uri, "", "X-Consul-Token", token).statusCode();
   }
 }

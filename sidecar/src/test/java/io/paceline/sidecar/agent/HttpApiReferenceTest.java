@@ -13,12 +13,12 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
 import io.paceline.http.access.Right;
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Http;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -51,7 +51,6 @@ class HttpApiReferenceTest {
 
   private static final Pattern REQUEST = Pattern.compile("`(?:([A-Z]+) )?(/[^`]*)`");
 
-  private final HttpClient http = HttpClient.newHttpClient();
   private final JsonNode document = new YAMLMapper().readTree(OPENAPI.toFile());
   private final SchemaRegistry schemas = strictSchemas(document);
   private final Agent agent = Agents.start("a", "--diagnostics");
@@ -155,7 +154,8 @@ class HttpApiReferenceTest {
             "happened", "HistoryEntry");
     Set<String> seen = new HashSet<>();
     HttpRequest request = request("GET", OWN + "/changes", "");
-    try (Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+    try (Stream<String> lines =
+        Http.CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
       Iterator<String> events = lines.filter(line -> line.matches("(event|data): .*")).iterator();
       for (String line = events.next(); !line.equals("event: ready"); line = events.next()) {
         String event = line.substring("event: ".length());
@@ -266,7 +266,7 @@ class HttpApiReferenceTest {
   }
 
   private HttpResponse<String> send(String method, String target, String body) throws Exception {
-    return http.send(request(method, target, body), HttpResponse.BodyHandlers.ofString());
+    return Http.CLIENT.send(request(method, target, body), HttpResponse.BodyHandlers.ofString());
   }
 
   private HttpRequest request(String method, String target, String body) {

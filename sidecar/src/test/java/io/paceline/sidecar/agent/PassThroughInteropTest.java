@@ -12,6 +12,7 @@ import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
@@ -20,7 +21,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -47,8 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Interop
 class PassThroughInteropTest {
   private static final String ROOT = "management-token";
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private static ConsulProcess consul;
   private static Path rootFile;
@@ -83,7 +81,9 @@ class PassThroughInteropTest {
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request) {
-    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(ISO_8859_1)).join();
+    return Http.CLIENT
+        .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(ISO_8859_1))
+        .join();
   }
 
   private static HttpResponse<String> asRoot(String method, String path, String body) {
@@ -388,7 +388,7 @@ class PassThroughInteropTest {
   void without_consul_every_method_is_answered_501_and_a_blocking_query_is_held() throws Exception {
     try (Agent alone = Agents.start("alone", "")) {
       var held =
-          HTTP.sendAsync(
+          Http.CLIENT.sendAsync(
               request(alone, "GET", "kv/k?index=1&wait=5m", "").build(),
               HttpResponse.BodyHandlers.discarding());
       for (String path :

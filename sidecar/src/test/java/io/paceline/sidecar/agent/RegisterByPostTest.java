@@ -3,15 +3,13 @@ package io.paceline.sidecar.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Http;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;
 
 class RegisterByPostTest {
-  private final HttpClient http = HttpClient.newHttpClient();
-
   @Test
   void post_registers_a_service_unless_a_web_page_sent_it() throws Exception {
     try (Agent agent = Agents.start("a", "")) {
@@ -33,6 +31,6 @@ class RegisterByPostTest {
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return Http.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 }

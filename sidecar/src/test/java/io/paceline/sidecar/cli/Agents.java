@@ -7,13 +7,10 @@ import io.paceline.settings.Setting;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
+import io.paceline.testing.Http;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -76,14 +73,8 @@ public final class Agents {
 
   /** A successful request below {@code /v1/agent/}. The body has single quotes for double ones. */
   public static void put(Agent agent, String path, String body) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path);
-    HttpRequest request =
-        HttpRequest.newBuilder(uri)
-            .PUT(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build();
-    HttpResponse<String> response =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-    assertThat(response.statusCode()).as("%s", response.body()).isEqualTo(200);
+    String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path;
+    Http.put(url, body.replace('\'', '"'));
   }
 
   private static String[] words(String line) {

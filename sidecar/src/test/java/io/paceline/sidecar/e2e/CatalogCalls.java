@@ -1,27 +1,18 @@
 package io.paceline.sidecar.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.paceline.testing.Http;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The HTTP calls that a service makes to its agent. */
 final class CatalogCalls {
   private static final String SERVICE = "web";
-
-  private final HttpClient client = HttpClient.newHttpClient();
 
   void register(RunningAgent agent, String id, int port) {
     JsonObject service = new JsonObject();
@@ -33,20 +24,18 @@ final class CatalogCalls {
 
   /** By a definition in Consul's JSON. */
   void register(RunningAgent agent, String definition) {
-    send(agent, "PUT", "/v1/agent/service/register", BodyPublishers.ofString(definition));
+    send(agent, "PUT", "/v1/agent/service/register", definition);
   }
 
   void deregister(RunningAgent agent, String id) {
-    send(agent, "PUT", "/v1/agent/service/deregister/" + id, BodyPublishers.noBody());
+    send(agent, "PUT", "/v1/agent/service/deregister/" + id, "");
   }
 
   /** What the agent shows, as {@code NODE/ID:PORT} each. */
   Set<String> shown(RunningAgent agent) {
     String path = "/v1/health/service/" + SERVICE;
     Set<String> shown = new TreeSet<>();
-    for (JsonElement each :
-        JsonParser.parseString(send(agent, "GET", path, BodyPublishers.noBody()))
-            .getAsJsonArray()) {
+    for (JsonElement each : JsonParser.parseString(send(agent, "GET", path, "")).getAsJsonArray()) {
       JsonObject service = each.getAsJsonObject().getAsJsonObject("Service");
       String node = each.getAsJsonObject().getAsJsonObject("Node").get("Node").getAsString();
       shown.add(node + "/" + service.get("ID").getAsString() + ":" + service.get("Port"));
@@ -55,25 +44,14 @@ final class CatalogCalls {
   }
 
   String get(RunningAgent agent, String path) {
-    return send(agent, "GET", path, BodyPublishers.noBody());
+    return send(agent, "GET", path, "");
   }
 
-  private String send(RunningAgent agent, String method, String path, BodyPublisher body) {
-    URI uri = URI.create("http://" + agent.http() + path);
+  private static String send(RunningAgent agent, String method, String path, String body) {
     try {
-      HttpResponse<String> response =
-          client.send(
-              HttpRequest.newBuilder(uri).method(method, body).build(),
-              HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode())
-          .as("%s %s: %s", method, path, response.body())
-          .isEqualTo(200);
-      return response.body();
+      return Http.ok(Http.send(method, agent.url(path), body));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
     }
   }
 }

@@ -4,16 +4,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.paceline.testing.Http;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,9 +24,6 @@ import java.util.stream.Stream;
  */
 record HttpExchange(
     String request, String body, int status, Map<String, String> headers, JsonElement content) {
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   /** What was recorded at a real Consul agent, in order. */
   static List<HttpExchange> recorded() throws IOException {
     try (BufferedReader lines =
@@ -76,22 +69,12 @@ record HttpExchange(
 
   static HttpExchange ask(String server, String request, String body) throws IOException {
     String method = request.substring(0, request.indexOf(' '));
-    HttpRequest.Builder call =
-        HttpRequest.newBuilder(
-                URI.create("http://" + server + request.substring(method.length() + 1)))
-            .timeout(Duration.ofSeconds(30))
-            .method(
-                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
-    try {
-      HttpResponse<String> reply = CLIENT.send(call.build(), HttpResponse.BodyHandlers.ofString());
-      Map<String, String> headers = noHeaders();
-      reply.headers().map().forEach((name, values) -> headers.put(name, values.get(0)));
-      return new HttpExchange(
-          request, body, reply.statusCode(), headers, content(headers, reply.body()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
+    HttpResponse<String> reply =
+        Http.send(method, "http://" + server + request.substring(method.length() + 1), body);
+    Map<String, String> headers = noHeaders();
+    reply.headers().map().forEach((name, values) -> headers.put(name, values.get(0)));
+    return new HttpExchange(
+        request, body, reply.statusCode(), headers, content(headers, reply.body()));
   }
 
   private static JsonElement content(Map<String, String> headers, String text) {

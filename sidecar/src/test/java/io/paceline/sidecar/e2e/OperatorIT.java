@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.RealProgram;
@@ -14,11 +15,7 @@ import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
   private static final String NEXT = "AAECAwQFBgcICQoLDA0ODw==";
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @TempDir static Path directory;
 
@@ -198,11 +194,11 @@ class OperatorIT {
   @Test
   @Promise("L7")
   void web_page_cannot_install_a_key() throws Exception {
-    HttpRequest.Builder post =
-        HttpRequest.newBuilder(URI.create("http://" + a.http() + "/v1/operator/keyring"))
-            .header("Origin", "http://example.org")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"Key\":\"" + NEXT + "\"}"));
-    assertThat(HTTP.send(post.build(), BodyHandlers.ofString()).body()).contains("web pages");
+    String key = "{\"Key\":\"" + NEXT + "\"}";
+    assertThat(
+            Http.send("POST", a.url("/v1/operator/keyring"), key, "Origin", "http://example.org")
+                .body())
+        .contains("web pages");
     assertThat(succeed(a.cli("keys", "list", "--reveal"))).doesNotContain(NEXT);
   }
 
@@ -313,8 +309,7 @@ class OperatorIT {
   }
 
   private static HttpResponse<String> get(RunningAgent agent, String path) throws Exception {
-    URI uri = URI.create("http://" + agent.http() + path);
-    return HTTP.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+    return Http.send("GET", agent.url(path), "");
   }
 
   private static String members(RunningAgent agent) throws Exception {

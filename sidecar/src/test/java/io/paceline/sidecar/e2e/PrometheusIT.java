@@ -5,15 +5,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,17 +66,11 @@ class PrometheusIT {
   }
 
   /** Job, id and health of each target. */
-  private static List<String> scraped() throws IOException, InterruptedException {
-    URI targets = URI.create("http://" + ADDRESS + "/api/v1/targets?state=active");
-    HttpResponse<String> response =
-        HttpClient.newHttpClient()
-            .send(HttpRequest.newBuilder(targets).build(), BodyHandlers.ofString());
-    if (response.statusCode() != 200) {
-      throw new IOException(response.body()); // it is still starting
-    }
+  private static List<String> scraped() throws IOException {
+    String response = Http.get("http://" + ADDRESS + "/api/v1/targets?state=active");
     List<String> found = new ArrayList<>();
     for (JsonElement element :
-        JsonParser.parseString(response.body())
+        JsonParser.parseString(response)
             .getAsJsonObject()
             .getAsJsonObject("data")
             .getAsJsonArray("activeTargets")) {

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -28,7 +27,6 @@ import java.util.Optional;
  */
 public final class ConsulProcess implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Optional<String> IMAGE =
       Optional.ofNullable(System.getProperty("paceline.consul.image"));
   private static final String SETTINGS =
@@ -180,7 +178,8 @@ public final class ConsulProcess implements AutoCloseable {
 
   private static byte[] send(HttpRequest.Builder request) throws IOException {
     try {
-      return HTTP.send(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofByteArray())
+      return Http.CLIENT
+          .send(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofByteArray())
           .body();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

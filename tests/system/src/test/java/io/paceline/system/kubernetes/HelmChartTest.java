@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What can be checked of the chart without a cluster. */
 @Interop
 class HelmChartTest {
-  private static final Path DEPLOY = LocalKubernetes.PROJECT.resolve("deploy");
+  private static final Path DEPLOY = Repository.ROOT.resolve("deploy");
   private static final String CHART = DEPLOY.resolve("helm/paceline").toString();
 
   private record Outcome(int status, String output) {}

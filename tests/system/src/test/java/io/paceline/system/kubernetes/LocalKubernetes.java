@@ -1,9 +1,10 @@
 package io.paceline.system.kubernetes;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Repository;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -22,8 +22,6 @@ import org.awaitility.core.ConditionFactory;
  * run on that machine, in a folder that has the project's {@code deploy}. Thread-safe.
  */
 final class LocalKubernetes implements AutoCloseable {
-  static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
-  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
   static final List<String> NODES = List.of("n1", "n2", "n3");
 
   /** The addresses of the cluster: ipv4, ipv6 or dual. */
@@ -33,7 +31,6 @@ final class LocalKubernetes implements AutoCloseable {
       "helm upgrade paceline deploy/helm/paceline -n paceline --reset-then-reuse-values";
 
   private static final String IMAGE = "registry.example.com/paceline:0.1.0";
-  private static final long COMMAND_MINUTES_MAX = 10;
 
   private final boolean ipv6;
   private final Path folder;
@@ -42,13 +39,13 @@ final class LocalKubernetes implements AutoCloseable {
   LocalKubernetes(String family, Path temporary) throws IOException {
     ipv6 = family.equals("ipv6");
     folder = temporary;
-    Files.createSymbolicLink(folder.resolve("deploy"), PROJECT.resolve("deploy"));
-    Path jar = PROJECT.resolve("sidecar/target/paceline.jar");
+    Files.createSymbolicLink(folder.resolve("deploy"), Repository.ROOT.resolve("deploy"));
+    Path jar = PacelineJar.path();
     Path command = Files.createDirectory(folder.resolve("bin")).resolve("paceline");
     Files.writeString(
         command,
         "#!/bin/sh\nexec '%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar '%s' \"$@\"\n"
-            .formatted(JAVA, jar));
+            .formatted(PacelineJar.JAVA, jar));
     Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
 
     environment.put("PATH", command.getParent() + ":" + System.getenv("PATH"));
@@ -92,30 +89,7 @@ final class LocalKubernetes implements AutoCloseable {
 
   /** The same for the script {@code cluster} itself. */
   String run(String... arguments) {
-    try {
-      Path out = Files.createTempFile(folder, "out", null);
-      Path errors = Files.createTempFile(folder, "errors", null);
-      Process process =
-          command(arguments).redirectOutput(out.toFile()).redirectError(errors.toFile()).start();
-      process.getOutputStream().close();
-      boolean ended = process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES);
-      int status = process.destroyForcibly().waitFor();
-      String output = Files.readString(out);
-      assertThat(status)
-          .as(
-              "%s%s%n%s%s",
-              ended ? "" : "timed out: ",
-              String.join(" ", arguments),
-              output,
-              Files.readString(errors))
-          .isZero();
-      return output.strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    }
+    return PacelineJar.succeed(command(arguments)).strip();
   }
 
   /** Follows the output of a command of {@code cluster} that runs until it is ended. */
@@ -135,7 +109,7 @@ final class LocalKubernetes implements AutoCloseable {
 
   private ProcessBuilder command(String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
-    words.add(0, PROJECT.resolve("tests/system/kubernetes/cluster").toString());
+    words.add(0, Repository.ROOT.resolve("tests/system/kubernetes/cluster").toString());
     ProcessBuilder command = new ProcessBuilder(words).directory(folder.toFile());
     command.environment().putAll(environment);
     return command;

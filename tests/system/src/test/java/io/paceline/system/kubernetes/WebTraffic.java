@@ -2,6 +2,7 @@ package io.paceline.system.kubernetes;
 
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.agent.PacelineJar;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -105,7 +106,7 @@ final class WebTraffic implements AutoCloseable {
       int port,
       String... prefix) {
     List<String> words = new ArrayList<>(List.of(prefix));
-    words.addAll(List.of(LocalKubernetes.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    words.addAll(List.of(PacelineJar.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     words.addAll(List.of("-cp", System.getProperty("java.class.path"), WebCaller.class.getName()));
     words.addAll(List.of(server, Integer.toString(port), cluster.isIpv6() ? "AAAA" : "A", service));
     return new WebTraffic(place, cluster.follow(words.toArray(String[]::new)));

@@ -2,6 +2,7 @@ package io.paceline.benchmarks.faults;
 
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.RoutedNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,24 +17,15 @@ import java.util.stream.Collectors;
  * <p>A member has two addresses and uses one of them: {@link #move} makes it use the other one.
  */
 final class Network implements AutoCloseable {
-  private static final int ADDRESSES = 2;
-
-  /** The router's last byte in each member's network; the member's own ones follow. */
-  private static final int ROUTER = 1;
-
-  private final IsolatedHost router = new IsolatedHost();
-  private final List<IsolatedHost> hosts = new ArrayList<>();
-  private final int[] inUse; // for each member, which of its addresses
+  private final RoutedNetwork network = new RoutedNetwork();
+  private final List<RoutedNetwork.Host> hosts = new ArrayList<>();
+  private final boolean[] hasMoved;
 
   Network(int members) throws IOException {
-    inUse = new int[members];
+    hasMoved = new boolean[members];
     try {
-      router.check("sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward");
       for (int member = 0; member < members; member++) {
-        hosts.add(new IsolatedHost());
-        router.connect(host(member), link(member));
-        router.ip("address add " + routerAddress(member) + "/24 dev " + link(member));
-        configureAddress(member);
+        hosts.add(network.addHost());
       }
     } catch (IOException | RuntimeException e) {
       close();
@@ -41,26 +33,14 @@ final class Network implements AutoCloseable {
     }
   }
 
-  private void configureAddress(int member) throws IOException {
-    host(member).ip("address add " + address(member) + "/24 dev " + link(member));
-    host(member).ip("route add default via " + routerAddress(member));
-  }
-
-  private static String link(int member) {
-    return "m" + member;
-  }
-
-  private static String routerAddress(int member) {
-    return "10.77." + (member + 1) + "." + ROUTER;
-  }
-
   /** Where the member gossips now. */
   String address(int member) {
-    return "10.77." + (member + 1) + "." + (ROUTER + 1 + inUse[member]);
+    RoutedNetwork.Host host = hosts.get(member);
+    return hasMoved[member] ? host.subnet() + ".3" : host.address();
   }
 
   IsolatedHost host(int member) {
-    return hosts.get(member);
+    return hosts.get(member).namespace();
   }
 
   // ---- faults ----
@@ -82,7 +62,7 @@ final class Network implements AutoCloseable {
 
   /** Every datagram arrives twice. */
   void duplicate() throws IOException {
-    for (int i = 0; i < inUse.length; i++) {
+    for (int i = 0; i < hosts.size(); i++) {
       // sent to the very place where it goes anyway
       iptables("-t mangle -A FORWARD -p udp -d " + address(i) + " -j TEE --gateway " + address(i));
     }
@@ -91,9 +71,9 @@ final class Network implements AutoCloseable {
   /** The member's address is gone, and nothing answers there; it has another one now. */
   void move(int member) throws IOException {
     drop("-d " + address(member));
-    host(member).ip("address delete " + address(member) + "/24 dev " + link(member));
-    inUse[member] = (inUse[member] + 1) % ADDRESSES;
-    configureAddress(member);
+    host(member).ip("address delete " + address(member) + "/24 dev " + hosts.get(member).link());
+    hasMoved[member] = !hasMoved[member];
+    hosts.get(member).configure(address(member));
   }
 
   /** No fault any more; who has moved stays there. */
@@ -107,7 +87,7 @@ final class Network implements AutoCloseable {
   }
 
   private void iptables(String rule) throws IOException {
-    router.check("sh", "-c", "\"$0\" -w " + rule, RealProgram.IPTABLES.path().toString());
+    network.router().check("sh", "-c", "\"$0\" -w " + rule, RealProgram.IPTABLES.path().toString());
   }
 
   private String addresses(List<Integer> members) {
@@ -117,7 +97,6 @@ final class Network implements AutoCloseable {
   /** Kills the processes of all hosts, which removes the network. */
   @Override
   public void close() {
-    hosts.forEach(IsolatedHost::close);
-    router.close();
+    network.close();
   }
 }

@@ -15,6 +15,7 @@ import static io.paceline.benchmarks.calls.Contestant.SERF;
 
 import io.paceline.benchmarks.calls.OrdersDeployment.Stack;
 import io.paceline.benchmarks.calls.PacelineCrashes.Victim;
+import io.paceline.testing.RoutedNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.paceline.benchmarks.calls;
 
 import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
+import io.paceline.testing.RoutedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

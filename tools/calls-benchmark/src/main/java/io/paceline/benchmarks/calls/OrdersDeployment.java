@@ -3,12 +3,13 @@ package io.paceline.benchmarks.calls;
 import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
-import io.paceline.benchmarks.calls.RoutedNetwork.Host;
 import io.paceline.benchmarks.calls.apps.PlainCaller;
 import io.paceline.benchmarks.calls.apps.PlainOrders;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
 import io.paceline.benchmarks.calls.apps.SpringOrders;
 import io.paceline.testing.ChildProcess;
+import io.paceline.testing.RoutedNetwork;
+import io.paceline.testing.RoutedNetwork.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,8 @@ package io.paceline.benchmarks.calls;
 
 import io.paceline.benchmarks.calls.FaultTrial.Kind;
 import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
-import io.paceline.benchmarks.calls.RoutedNetwork.Host;
+import io.paceline.testing.RoutedNetwork;
+import io.paceline.testing.RoutedNetwork.Host;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.paceline.benchmarks.calls.CallLog.Call;
 import io.paceline.benchmarks.calls.FaultTrial.Fault;
 import io.paceline.benchmarks.calls.FaultTrial.Kind;
 import io.paceline.benchmarks.calls.OrdersDeployment.Instance;
+import io.paceline.testing.RoutedNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

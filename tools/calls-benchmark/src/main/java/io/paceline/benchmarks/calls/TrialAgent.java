@@ -38,16 +38,16 @@ record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHtt
   }
 
   /** Registers an instance of {@code web} without a check. */
-  void register(int port) throws IOException, InterruptedException {
+  void register(int port) throws IOException {
     register(port, "");
   }
 
   /** Registers an instance of {@code web} with an HTTP check at the command line's interval. */
-  void registerWithCheck(int port) throws IOException, InterruptedException {
+  void registerWithCheck(int port) throws IOException {
     register(port, ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/\",\"Interval\":\"10s\"}");
   }
 
-  private void register(int port, String fields) throws IOException, InterruptedException {
+  private void register(int port, String fields) throws IOException {
     http.put(
         "/v1/agent/service/register",
         "{\"Name\":\"web\",\"ID\":\"web-" + port + "\",\"Port\":" + port + fields + "}");

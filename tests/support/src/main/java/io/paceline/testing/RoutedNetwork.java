@@ -1,7 +1,5 @@
-package io.paceline.benchmarks.calls;
+package io.paceline.testing;
 
-import io.paceline.testing.IsolatedHost;
-import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,46 +10,66 @@ import java.util.stream.Collectors;
  * lost host without an ICMP error, so its address goes silent. Needs root. Only the rules may be
  * changed by several threads.
  */
-final class RoutedNetwork implements AutoCloseable {
-  /** A host, and its IPv4 address. */
-  record Host(IsolatedHost namespace, String address) {}
+public final class RoutedNetwork implements AutoCloseable {
+  /**
+   * A host with a /24 subnet of its own.
+   *
+   * @param link the name of its interface
+   * @param subnet the first three bytes of its addresses; the router has the address 1
+   */
+  public record Host(IsolatedHost namespace, String link, String subnet) {
+    /** Returns the address with which the host was created. */
+    public String address() {
+      return subnet + ".2";
+    }
+
+    /** Gives the host an address of its subnet, and its default route. */
+    public void configure(String address) throws IOException {
+      namespace.ip("address add " + address + "/24 dev " + link);
+      namespace.ip("route add default via " + subnet + ".1");
+    }
+  }
 
   private final IsolatedHost router = new IsolatedHost();
   private final List<Host> hosts = new ArrayList<>();
 
-  RoutedNetwork() throws IOException {
+  public RoutedNetwork() throws IOException {
     router.check("sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward");
   }
 
-  Host addHost() throws IOException {
+  public Host addHost() throws IOException {
     String subnet = "10.50." + hosts.size();
     String link = "link" + hosts.size();
-    Host host = new Host(new IsolatedHost(), subnet + ".2");
+    Host host = new Host(new IsolatedHost(), link, subnet);
     hosts.add(host);
     router.connect(host.namespace, link);
     router.ip("address add " + subnet + ".1/24 dev " + link);
-    host.namespace.ip("address add " + host.address + "/24 dev " + link);
-    host.namespace.ip("route add default via " + subnet + ".1");
+    host.configure(host.address());
     return host;
   }
 
+  /** Returns the router, which every packet between two hosts passes once. */
+  public IsolatedHost router() {
+    return router;
+  }
+
   /** Returns the rules that drop all packets of a host. */
-  static List<String> silence(Host host) {
-    return List.of("to " + host.address, "from " + host.address);
+  public static List<String> silence(Host host) {
+    return List.of("to " + host.address(), "from " + host.address());
   }
 
   /** Returns the rules that drop the packets between two hosts. */
-  static List<String> separate(Host one, Host other) {
+  public static List<String> separate(Host one, Host other) {
     return List.of(
-        "from " + one.address + " to " + other.address,
-        "from " + other.address + " to " + one.address);
+        "from " + one.address() + " to " + other.address(),
+        "from " + other.address() + " to " + one.address());
   }
 
-  void add(List<String> rules) throws IOException {
+  public void add(List<String> rules) throws IOException {
     change("add", rules);
   }
 
-  void remove(List<String> rules) throws IOException {
+  public void remove(List<String> rules) throws IOException {
     change("del", rules);
   }
 
@@ -72,7 +90,7 @@ final class RoutedNetwork implements AutoCloseable {
   }
 
   /** Returns how many packets the hosts have sent to each other. */
-  long packets() throws IOException {
+  public long packets() throws IOException {
     List<String> ip =
         router.run("cat", "/proc/net/snmp").lines().filter(line -> line.startsWith("Ip:")).toList();
     int column = List.of(ip.get(0).split(" ", -1)).indexOf("ForwDatagrams");
