@@ -1,3 +1,4 @@
+#!/bin/sh
 # sh -c SCRIPT docker-engine DOCKERD FOLDER
 #
 # Runs a Docker engine in a folder of its own for as long as standard input is open, that is, as long as the JVM that started
